@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Processes;
 using Labs.Grader.Questions;
@@ -112,6 +113,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         ReportUnresolvedCases(import, results);
         // The import has only planned to copy the students' files out of the download. The quiz compiles those copies, so make them now.
         import.Listing.Unpacker.WriteCopies();
+        foreach (string note in MovedFile.Describe(results.Layout.Copies.Moved)) Context.Print(note);
 
         if (ProcessSandbox.WarningFor(ProcessSandbox.Probe()) is { } warning) Context.Print(warning);
         // "done" counts all finished students, "made" the new sheets, and "empty" the new sheets that have no questions.
@@ -167,8 +169,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var cases = import.Authorship.Questions;
         if (cases.Count == 0) return;
-        // ToCsv keeps the rows that the instructor has filled in, and returns null if the file needs no change.
-        if (import.Settings.Decisions.ToCsv(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
+        results.Ask(import.Settings.Decisions, cases);
         Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
         foreach (var unresolved in cases) Context.Print($"  {PlainText.Line(unresolved.Problem)}.");
         Context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "

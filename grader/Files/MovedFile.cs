@@ -13,8 +13,10 @@ internal sealed partial record MovedFile(UserPath From, UserPath To, bool IsEdit
     /// <summary>Renames a file or folder to an unused name beside it: <c>gradebook.csv</c> becomes <c>gradebook-kept-1.csv</c>.</summary>
     public static MovedFile Move(UserPath from, bool isEdited)
     {
+        // A dot in a folder's name, as in an email address, begins no extension.
+        string extension = Directory.Exists(from) ? "" : Path.GetExtension(from);
         var to = Enumerable.Range(1, int.MaxValue - 1)
-            .Select(number => from.Change(path => $"{Path.ChangeExtension(path, null)}-kept-{number}{Path.GetExtension(path)}"))
+            .Select(number => from.Change(path => $"{path[..^extension.Length]}-kept-{number}{extension}"))
             .First(name => !Path.Exists(name));
         if (Directory.Exists(from)) Folders.Move(from, to);
         else File.Move(from, to, overwrite: false);

@@ -92,7 +92,10 @@ internal sealed class OwnedFolder
 
     /// <summary>Renames a file or folder; returns null if it doesn't exist. I/O errors are passed on.</summary>
     public MovedFile? MoveAside(string path) =>
-        Path.Exists(PathOf(path)) ? MovedFile.Move(PathOf(path), isEdited: _hashes.ContainsKey(path)) : null;
+        Path.Exists(PathOf(path)) ? MovedFile.Move(PathOf(path), isEdited: IsListed(path)) : null;
+
+    /// <summary>Whether the command has written a file, which may have been edited since.</summary>
+    public bool IsListed(string path) => _hashes.ContainsKey(path);
 
     /// <summary>Whether the command has written a file, and nobody has edited it since.</summary>
     public bool IsOwn(string path) =>

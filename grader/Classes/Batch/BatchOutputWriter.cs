@@ -105,7 +105,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
         }
 
-        results.Output.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
+        results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
     }
 
     /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
@@ -132,17 +132,17 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         // 3. Write the reports, the grade file and the overview.
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
-        if (filledFile is not null) results.Output.Write(new SourceFile(filledFile.Name, filledFile.Content));
+        if (filledFile is not null) results.Write(filledFile.Name, filledFile.Content);
         var (aboutFeedback, feedbackWarnings) = Feedback?.Write(graded) ?? ([], []);
         _reportWarnings = [.. feedbackWarnings, .. UndeliveredRemarks.Warnings(rows, withoutSubmission)];
         consoleLines.AddRange(aboutFeedback);
         string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filledFile);
         consoleLines.AddRange(outdated);
-        results.Output.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
+        results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
 
         // 4. Replace the old gradebook only now. If this run is killed earlier, the next run still has the old gradebook to compare with,
         //    and so finds all changes.
-        results.Output.Write(ResultsLayout.GradebookName, gradebook);
+        results.WriteGradebook(gradebook);
         // 5. Last, mark the batch as finished. Parallel runs (--shard) write this file too, so WriteShared uses a unique temporary file.
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return consoleLines;

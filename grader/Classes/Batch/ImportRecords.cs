@@ -30,18 +30,16 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         var decisions = Decisions.ReadToCompare(results.Folder);
         // Each ToCsv merges this run's records with those of earlier runs, and returns the file's whole text. Null means: don't write.
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
-        results.Output.Write(new SourceFile(MatchingTable.FileName, report.Table.Write(report.Facts)));
+        results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
         if (new TimeBindingsWriter(rules.TimeBindings).ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (rules.Stored is { } stored)
             results.Write(ResultsLayout.Attempts, new AttemptLogWriter(stored.Log).ToCsv(report.Rows, rules.MaxScore));
 
-        if (!File.Exists(ResultsLayout.PathOf(results.Folder, ResultsLayout.Adjustments)))
-            results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
+        results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
 
-        // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab. ToCsv keeps the rows
-        // that the instructor has filled in, and replaces all others.
+        // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab.
         var aboutLateDays = report.Rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
-        if (decisions.ToCsv(report.Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
+        results.Ask(decisions, [.. report.Questions, .. aboutLateDays]);
     }
 
     // A new batch must not write into a folder that is used for something else. Hidden files, the batch's own file names and

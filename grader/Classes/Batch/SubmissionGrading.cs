@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -41,7 +40,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         // This runs trials only if the choice above didn't already need this version's result.
         var (outcome, origin) = GetOrGrade(submission, chosen, cache);
         wasReused = origin == ResultOrigin.CountedInLastRun;
-        if (chosen.IsCommitNotCheckedOut) WriteSourcesOfCommit(chosen);
+        // The commands that replay a failure need the sources in a folder, and a commit that is not checked out has none.
+        if (chosen.IsCommitNotCheckedOut) results.Layout.Copies.Restore(Path.GetFileName(chosen.Path), chosen.Files);
         if (!wasReused) WriteFiles(submission, chosen, outcome, cancel);
 
         File.Delete(journal);
@@ -80,11 +80,6 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         null => version.Git?.Value.At,
         _ => null,
     };
-
-    // The commands that replay a failure need the sources in a folder, and a commit that is not checked out has none. The student controls
-    // the paths, so SafeName keeps them inside that folder.
-    private static void WriteSourcesOfCommit(SubmittedVersion version) =>
-        OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
     private SubmittedVersion ChooseVersion(ClassSubmission submission, ResultCache cache) =>
         request.Rules.GradeAndChoose(submission, version => GetOrGrade(submission, version, cache).Graded.Result, cache.LastResult)

@@ -37,7 +37,7 @@ internal sealed class ComparedClass(LabCatalog catalog, Lab lab, StarterCode sta
         if (gradedLab != lab.Name && !(catalog.Labs().Contains(gradedLab) && catalog.LabOf(gradedLab).BuildsOn.Contains(lab.Name)))
             throw new InputException($"{folder} has the results of the lab {gradedLab}, and not of {lab.Name}");
         folder = StoredOption.WithEncodingOf(folder);
-        var file = folder.Combine(ResultsLayout.GradebookName);
+        var file = new ResultsFolder(folder).RequireUneditedGradebook();
         var columns = NamedColumns.Find(Table.Read(file), head => head.IndexOf("submission_hash") is not null)
             ?? throw new InputException($"{file} has no column 'submission_hash'; resume its batch, which writes the file again");
         Notes.Add($"This compares every commit or attempt that was graded for {file}. Each pair appears once, with its most similar versions.");

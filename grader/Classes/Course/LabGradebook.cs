@@ -33,10 +33,10 @@ internal sealed class LabGradebook
     /// <param name="name">The lab's name in the course.</param>
     /// <param name="weight">What a full score adds to the total; null to use the lab's maximum points.</param>
     /// <param name="problems">Gets a problem if a file from which the gradebook was calculated has changed since.</param>
-    /// <exception cref="InputException">The gradebook is missing, damaged, or too old to have scores with late days.</exception>
+    /// <exception cref="InputException">The gradebook is missing, edited, damaged, or too old to have scores with late days.</exception>
     public static CourseLab Read(ResultsFolder results, string name, decimal? weight, CourseProblems problems)
     {
-        var path = results.Folder.Combine(ResultsLayout.GradebookName);
+        var path = results.RequireUneditedGradebook();
         // The column 'with_late_days' has the scores with one free late day, with two, and so on. The totals can't do without it.
         var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null;
         if (columns is null)

@@ -46,7 +46,7 @@ internal sealed class WorkArchive(
         from submission in submissions
         from version in submission.Versions
         where version.Hash.Length > 0 && (version.Git is null || !HasFolderPerStudent)
-        select (submission.Name, (InspectedSources)version),
+        select (submission.Name, version),
         import.Settings.Cancel);
 
     /// <summary>Returns the folder with the saved copy of an upload. Returns null if there is no copy, or if the class has a folder or a
@@ -169,7 +169,7 @@ internal sealed class WorkArchive(
 
         // The same files can get another hash if the grading settings have changed, such as the lab. Read hashes the copy under today's
         // settings, so search the download again with that hash.
-        var copy = savedSources.Read(past.Submission, past.Attempt.Hash);
+        var copy = savedSources.Read(past.Submission, past.Attempt.Hash, past.Label);
         return (copy, downloaded.FindAll(version => version.Hash == copy?.Hash));
     }
 }

@@ -21,9 +21,8 @@ internal static class LegacyRounds
     /// versions.</returns>
     public static VersionRounds Reconstruct(ResultsFolder results, ClassImport import)
     {
-        var path = results.Folder.Combine(MatchingTable.FileName);
         var withChoice = import.Listing.Submissions.Where(submission => HasChoice(submission, import)).ToList();
-        if (withChoice.Count == 0 || !File.Exists(path)) return VersionRounds.None;
+        if (withChoice.Count == 0 || results.Layout.FindUnedited(MatchingTable.FileName) is not { } path) return VersionRounds.None;
 
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("item") is not null);
         HashSet<string> listedEntries = [.. columns?.Rows.Select(row => columns.UnescapedCell(row, "item")) ?? []];

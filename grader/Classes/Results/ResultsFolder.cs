@@ -17,7 +17,7 @@ namespace Labs.Grader.Classes;
 /// is then renamed.</item>
 /// <item>Several machines may each grade a <i>shard</i> (a part of the class) into the same folder at the same time. A file that more than
 /// one of them may write needs <see cref="WriteShared"/>.</item>
-/// <item>A table, a report or the overview goes through <see cref="Output"/>, because the instructor may have edited it.</item>
+/// <item>Each file keeps the rule of its <see cref="FileRole"/>. <see cref="Write(string, byte[])"/> sees to that.</item>
 /// <item>Later releases must still be able to read the folder.</item>
 /// </list>
 /// </remarks>
@@ -29,8 +29,9 @@ internal sealed class ResultsFolder(UserPath path)
 
     public ResultsLayout Layout { get; } = new(path);
 
-    /// <summary>Writes the files that an instructor may edit, although each run writes them anew.</summary>
-    public ResultsOutput Output => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+    /// <summary>Writes the outputs, which an instructor may edit, although runs write them anew.</summary>
+    public ResultsOutput Output =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(this, (name, content) => Replace(name, content), Change));
 
     /// <summary>Keeps conflicting commands out of the folder, at the latest from the first write on; null outside a batch.</summary>
     public ResultsLock? Lock { get; init; }
@@ -68,14 +69,13 @@ internal sealed class ResultsFolder(UserPath path)
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
-    /// <summary>Throws if a <i>record</i>, a table that no run can regenerate (such as the instructor's decisions), has lost its
-    /// content.</summary>
+    /// <summary>Throws if an input or a record, which no run can regenerate, has lost its content.</summary>
     /// <remarks>A power failure can leave a file empty or filled with zero bytes. Labs always writes at least a header, so such a file is
     /// damaged.</remarks>
-    /// <exception cref="InputException">A record is empty, or has only zero bytes.</exception>
+    /// <exception cref="InputException">Such a file is empty, or has only zero bytes.</exception>
     public void RefuseEmptyRecords()
     {
-        var files = ResultsLayout.IrreplaceableFiles.Select(name => ResultsLayout.PathOf(path, name));
+        var files = ResultsLayout.NeverEmpty.Select(name => ResultsLayout.PathOf(path, name));
         if (files.FirstOrDefault(file => File.Exists(file) && InputFile.Read(file).All(value => value == 0)) is { } empty)
             throw new InputException($"{empty} is damaged: it has no content; restore it from a backup, or delete it to go on without what it recorded");
     }
@@ -91,28 +91,60 @@ internal sealed class ResultsFolder(UserPath path)
         ? new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name).Where(Layout.HasResult).Order(StringComparer.Ordinal)
         : [];
 
-    /// <summary>Writes a file atomically. Only one process may write this file at a time; otherwise use
-    /// <see cref="WriteShared"/>.</summary>
-    /// <remarks>The temporary file has a fixed name, so the next run overwrites the one that a killed grader has left behind.</remarks>
+    /// <summary>Writes a file as its role demands: an edited output is moved aside first, and an input is only ever created.</summary>
+    /// <remarks>Only one process may write this file at a time; otherwise use <see cref="WriteShared"/>.</remarks>
     /// <param name="name">The path relative to the results folder.</param>
-    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.PathOf(path, name), write, AtomicFile.TempExtension);
+    public void Write(string name, byte[] content)
+    {
+        var role = ResultsLayout.RoleOf(name);
+        if (role == FileRole.Output) Output.Write(name, content);
+        else if (role == FileRole.Record || !File.Exists(ResultsLayout.PathOf(path, name))) Replace(name, content);
+    }
 
-    /// <inheritdoc cref="Write(string, Action{Stream})"/>
-    public void Write(string name, byte[] content) => Write(name, stream => stream.Write(content));
-
-    /// <inheritdoc cref="Write(string, Action{Stream})"/>
+    /// <inheritdoc cref="Write(string, byte[])"/>
     public void Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Atomically writes a file that several shards may write at the same time.</summary>
+    /// <summary>Atomically writes a record that several shards may write at the same time.</summary>
     public void WriteShared(string name, string text)
     {
-        Write(ResultsLayout.PathOf(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), temporarySuffix: null);
+        Replace(name, Encoding.UTF8.GetBytes(text), temporarySuffix: null);
         // The file may have been the settings file.
         _cachedSettingsHistory = null;
     }
 
-    /// <summary>Reads the gradebook of the last complete run; returns null if there is none.</summary>
-    public string? LastGradebook() => ClassChanges.ReadPrevious(path.Combine(ResultsLayout.GradebookName));
+    /// <summary>Puts the open questions into <c>decisions.csv</c>, in place of the rows that have only text of earlier runs.</summary>
+    public void Ask(Decisions decisions, IReadOnlyList<OpenQuestion> questions) => Change(ResultsLayout.QuestionsRecord, () =>
+    {
+        var written = new WrittenList(path.Combine(ResultsLayout.QuestionsRecord));
+        written.Add(questions.SelectMany(question => question.DecisionRowNames.Append(question.Problem)).Select(HashOf));
+        if (decisions.ToCsv(questions, isOwnText: text => written.Contains(HashOf(text))) is { } changed) Replace(Decisions.FileName, changed);
+
+        static string HashOf(string text) => SourceHash.Of([SourceFile.OfText("", text.Trim())]);
+    });
+
+    /// <summary>Writes the gradebook and its record.</summary>
+    public void WriteGradebook(string text)
+    {
+        // Without a list of its outputs, an earlier release's gradebook is known to be unedited only if it has today's cells.
+        Output.In("").Adopt([new(ResultsLayout.GradebookName, Encoding.UTF8.GetBytes(Gradebook.InFormerOrder(text)))]);
+        Write(ResultsLayout.GradebookName, text);
+        Write(ResultsLayout.GradebookRecord, text);
+    }
+
+    /// <summary>Reads the gradebook as the last complete run wrote it; returns null if there is none.</summary>
+    public string? LastGradebook() =>
+        ClassChanges.ReadPrevious(Layout.FindUnedited(ResultsLayout.GradebookName) ?? path.Combine(ResultsLayout.GradebookRecord));
+
+    /// <summary>Returns the path of the gradebook, for another command to read.</summary>
+    /// <exception cref="InputException">The gradebook was edited. Some of the edits might count, and the next batch would undo
+    /// them.</exception>
+    public UserPath RequireUneditedGradebook()
+    {
+        var file = path.Combine(ResultsLayout.GradebookName);
+        return Layout.IsEdited(ResultsLayout.GradebookName)
+            ? throw new InputException($"{file} is out of date: it was edited, and no edit there counts; enter any new scores in {path.Combine(ResultsLayout.Adjustments)}, and resume its batch, which keeps your file and all results: labs batch {ShellWord.Quote(path.Shown)}")
+            : file;
+    }
 
     /// <summary>Returns a warning for each grade file (a table to upload to the learning platform) that is left from an earlier
     /// run.</summary>
@@ -137,27 +169,25 @@ internal sealed class ResultsFolder(UserPath path)
             : throw new InputException($"{file} is damaged, or from a later release; restore it, or name a new folder for the results. {ResultsLayout.CopyAdvice}");
     }
 
-    // A null suffix gives the temporary file a random name.
-    private void Write(UserPath file, Action<Stream> write, string? temporarySuffix)
+    // With a fixed suffix, the next run overwrites the temporary file that a killed grader has left behind. Null gives a random one.
+    private void Replace(string name, byte[] content, string? temporarySuffix = AtomicFile.TempExtension) => Change(name, () =>
+    {
+        var file = ResultsLayout.PathOf(path, name);
+        OutputFile.Replace(file, temporaryFile =>
+        {
+            temporaryFile.Write(content);
+            // A power failure can empty a file that was renamed before its content reached the disk. Flushing prevents that, but is slow,
+            // so it is left out for the files that a resumed batch can regenerate.
+            if (ResultsLayout.RoleOf(name) == FileRole.Output || !ResultsLayout.IsReserved(name)) return;
+            temporaryFile.Flush();
+            DiskFlush.Flush(temporaryFile.SafeFileHandle, file);
+        }, temporarySuffix);
+    });
+
+    private void Change(string name, Action change)
     {
         // Takes the lock if it isn't held yet, which throws if a conflicting command is using the folder.
         Lock?.BeginWriting();
-        // RunFileChange turns an I/O error into a message that says how to resume. Replace writes the temporary file and renames it.
-        ResultsLayout.RunFileChange(
-            $"{file} can't be written",
-            () => OutputFile.Replace(file, temporaryFile => WriteContent(temporaryFile, file, write), temporarySuffix));
-    }
-
-    // A power failure can empty a file that was renamed before its content reached the disk. Flushing prevents that, but is slow, so it is
-    // done only for the files that a resumed batch can't regenerate.
-    private static void WriteContent(FileStream temporaryFile, UserPath file, Action<Stream> write)
-    {
-        write(temporaryFile);
-        if (!ResultsLayout.IrreplaceableFiles.Append(ResultsLayout.SettingsFile)
-            .Contains(Path.GetFileName(file), StringComparer.OrdinalIgnoreCase))
-            return;
-
-        temporaryFile.Flush();
-        DiskFlush.Flush(temporaryFile.SafeFileHandle, file);
+        ResultsLayout.RunFileChange($"{path.Combine(name)} can't be written", change);
     }
 }

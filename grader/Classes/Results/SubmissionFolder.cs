@@ -15,6 +15,9 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
+    /// <summary>The name of the instructor's list of the failed trials.</summary>
+    public const string LogName = "log.txt";
+
     private const string ReportName = "report.txt";
 
     /// <summary>Whether the submission has a result.</summary>
@@ -56,21 +59,21 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     public void Write(LabResult result, StudentReport report, IEnumerable<string> log)
     {
         Write(report);
-        results.Write(Path.Combine(name, "log.txt"), string.Join('\n', log) + "\n");
+        results.Write(Path.Combine(name, LogName), string.Join('\n', log) + "\n");
         Write(ResultsLayout.ResultName, result);
     }
 
     /// <summary>Writes the student's report. It creates the folder, because a preview may write a report before any other file.</summary>
-    public void Write(StudentReport report) => results.Output.Write(TextOf(report), subfolder: name);
+    public void Write(StudentReport report) => Write(ReportName, TextOf(report).Content);
 
     /// <summary>Takes the folder's report for unedited if it equals this report.</summary>
     public void Recognize(StudentReport report) => results.Output.In(name).Adopt([TextOf(report)]);
 
-    /// <summary>Writes the pictures of failed trials, given as HTML pages by file name, and deletes any other pictures.</summary>
+    /// <summary>Writes the pictures of failed trials, given as HTML pages by file name, and removes any other pictures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
     {
-        foreach (string old in Directory.EnumerateFiles(Folder).Select(file => Path.GetFileName(file)).Where(FailurePictures.IsName))
-            if (!pages.ContainsKey(old)) File.Delete(Folder.Combine(old));
+        foreach (string old in Directory.GetFiles(Folder).Select(file => Path.GetFileName(file)).Where(FailurePictures.IsName))
+            if (!pages.ContainsKey(old)) results.Output.Remove(name, old);
         foreach (var (file, page) in pages) Write(file, page);
     }
 
@@ -82,7 +85,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     private void Write(string file, LabResult result)
     {
         BackUp(file);
-        results.Write(Path.Combine(name, file), stream => ResultFile.Write(stream, result));
+        Write(file, SourceFile.WrittenBy(file, stream => ResultFile.Write(stream, result)).Content);
     }
 
     // Copies a result to a name with the release that graded it: result.json becomes result-1.5.0.json, then result-1.5.0-2.json, etc.

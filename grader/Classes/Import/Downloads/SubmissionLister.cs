@@ -30,7 +30,7 @@ internal static class SubmissionLister
         using var download = Download.Open(path, results, settings);
         var platform = settings.Platform ?? Platform.Detect(download.Entries, settings);
         var leftOut = download.LeftOut.ToList();
-        var unpacker = new Unpacker(download.ArchivePath, settings.Encoding, results.CopiesFolder);
+        var unpacker = new Unpacker(download.ArchivePath, settings.Encoding, results.Copies);
         var opener = new SubmissionOpener(settings, unpacker, leftOut);
         var attemptsByAuthor = ReadUploads(path, download.Entries, platform, settings, leftOut).GroupBy(upload => upload.Key)
             .Select(uploads => Attempts.GroupUploads([.. uploads], settings.Decisions, leftOut))

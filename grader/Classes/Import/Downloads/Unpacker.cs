@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Labs.Grader.Files;
 using Labs.Grader.Submissions;
@@ -18,8 +17,7 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 /// <param name="archive">The path of the archive with the whole class; null if the submissions are on the disk.</param>
 /// <param name="names">The encoding of the names in the archive that are not Unicode; null for none.</param>
-/// <param name="folder">The folder for the copies.</param>
-internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder)
+internal sealed class Unpacker(string? archive, Encoding? names, CopiesFolder copies)
 {
     /// <summary>The largest size of one submission's C# files and archives.</summary>
     public const int MegabytesMax = 256;
@@ -31,13 +29,9 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     private const int NameBytesMax = 230;
     private const int PathBytesMax = 700;
 
-    private readonly List<(string Name, Upload[] Uploads)> _plannedAttempts = [];
-
-    // The planned files that are already in memory, by their full destination paths.
-    private readonly Dictionary<string, byte[]> _contentsByTarget = [];
-
-    // The folders of the copies. WriteCopies deletes all code in them that is not part of the plan.
-    private readonly List<string> _copyFolders = [];
+    // The planned copies, by their names.
+    private readonly Dictionary<string, Upload[]> _plannedAttempts = [];
+    private readonly Dictionary<string, IReadOnlyList<SourceFile>> _plannedSources = [];
 
     /// <summary>Lists the files of an attempt, each with its path in the folder of the copy.</summary>
     public static IReadOnlyList<(SourceEntry Entry, string Path)> FilesOf(IReadOnlyList<Upload> uploads)
@@ -57,6 +51,10 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
 
         return files;
     }
+
+    /// <summary>Lists sources that were already read, each with its path in the folder of the copy.</summary>
+    public static IReadOnlyList<(SourceEntry Entry, string Path)> FilesOf(IEnumerable<SourceFile> files) =>
+        [.. files.Select(file => (InMemory(file), SafeName.OfPath(file.Path)))];
 
     /// <summary>Opens an attempt as if it had already been copied.</summary>
     /// <param name="files">The result of <see cref="FilesOf"/> for the uploads.</param>
@@ -90,8 +88,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     }
 
     /// <summary>Says why sources that were already read can't be copied; null if they can.</summary>
-    public static string? RefusalOf(string name, IEnumerable<SourceFile> files) =>
-        RefusalOf(name, files.Select(file => (InMemory(file.Path, file.Content), SafeName.OfPath(file.Path))).ToList());
+    public static string? RefusalOf(string name, IEnumerable<SourceFile> files) => RefusalOf(name, FilesOf(files));
 
     /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
     /// <remarks>If <c>RefusalOf</c> objects to the attempt, the copy is silently skipped later.</remarks>
@@ -99,84 +96,74 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     {
         // An archive is copied as a file, so it keeps its extension, such as '.tar.gz'.
         if (IsOneArchive(uploads)) name += uploads[0].Entry.Name[uploads[0].Entry.NameWithoutArchiveEnding.Length..];
-        _plannedAttempts.Add((name, uploads));
+        _plannedAttempts[name] = uploads;
         return PathOf(name);
     }
 
     /// <summary>Plans a folder with sources that were already read, and returns its path.</summary>
     public UserPath PlanCopy(string name, IReadOnlyList<SourceFile> files)
     {
-        foreach (var file in files) _contentsByTarget[PathOf(SafeName.OfPath($"{name}/{file.Path}"))] = file.Content;
-        _copyFolders.Add(PathOf(name));
+        _plannedSources[name] = files;
         return PathOf(name);
     }
 
-    /// <summary>Makes the planned copies, and deletes any other code that earlier runs have left in their folders.</summary>
+    /// <summary>Makes the planned copies.</summary>
+    /// <param name="only">The submissions whose copies are made; null for all. Shards run at the same time, so each makes only its
+    /// own.</param>
     /// <exception cref="InputException">The download is damaged.</exception>
     /// <exception cref="GraderException">A copy can't be written.</exception>
-    public void WriteCopies() => ResultsLayout.RunFileChange($"the submissions can't be copied to {folder}", Copy);
-
-    /// <summary>Returns the full path for a slash-separated path within the folder for the copies.</summary>
-    public UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
-
-    private void Copy()
+    public void WriteCopies(IEnumerable<ClassSubmission>? only = null)
     {
-        // Maps the path of each file to copy, in the archive or on the disk, to its destination.
-        var targets = new Dictionary<string, string>();
-        foreach (var (name, uploads) in _plannedAttempts)
+        var wanted = only?.SelectMany(submission => submission.Versions).Select(version => version.Path.Full).ToHashSet();
+        ResultsLayout.RunFileChange(
+            $"the submissions can't be copied to {copies.Folder}", () => Copy(isWanted: name => wanted?.Contains(PathOf(name)) != false));
+    }
+
+    /// <summary>Returns the full path of a copy.</summary>
+    public UserPath PathOf(string name) => copies.Folder.Combine(name);
+
+    private void Copy(Predicate<string> isWanted)
+    {
+        // Maps the path of each file to copy, in the archive or on the disk, to the function that writes it.
+        var writers = new Dictionary<string, Action<SourceEntry>>();
+        foreach (var (name, uploads) in _plannedAttempts.Where(planned => isWanted(planned.Key)))
         {
             var files = FilesOf(uploads);
             if (RefusalOf(name, files) is not null) continue;
-            foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path)))
-                targets[file.Path] = PathOf($"{name}/{path}");
-            if (!IsOneArchive(uploads)) _copyFolders.Add(PathOf(name));
+            var code = files.Where(file => ClassEntry.IsCode(file.Entry.Path)).ToList();
+            var write = copies.Renew(name, code.ConvertAll(file => file.Path));
+            foreach (var (file, path) in code) writers[file.Path] = reopened => write(reopened, path);
         }
 
-        DeleteStaleFiles(kept: targets.Values.Concat(_contentsByTarget.Keys));
-        // Create the folder even if there is no code to copy, so that the submission appears empty rather than missing.
-        foreach (string copy in _copyFolders) OutputFile.CreateFolder(copy);
         // The class's archive was closed after planning, so open it again, and copy its files in their own order.
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
-        foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
-            if (targets.TryGetValue(file.Path, out string? target)) CopyFile(file, target);
-        foreach (var (target, content) in _contentsByTarget) CopyFile(InMemory(target, content), target);
+        foreach (var file in (opened?.Files ?? writers.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
+            if (writers.TryGetValue(file.Path, out var write)) CopyFile(file, write);
+
+        foreach (var (name, sources) in _plannedSources.Where(planned => isWanted(planned.Key)))
+        {
+            var files = FilesOf(sources);
+            var write = copies.Renew(name, [.. files.Select(file => file.Path)]);
+            foreach (var (file, path) in files) write(file, path);
+        }
     }
 
-    private static SourceEntry InMemory(string path, byte[] content) =>
-        new(path, content.Length, IsLink: false, () => new MemoryStream(content));
+    private static SourceEntry InMemory(SourceFile file) =>
+        new(file.Path, file.Content.Length, IsLink: false, () => new MemoryStream(file.Content));
 
     // An archive that is the whole submission is copied as a file of its own, and not into a folder. Archives may be nested only so deep,
     // and inside a folder it would use up one of those levels.
     private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
 
-    private void DeleteStaleFiles(IEnumerable<string> kept) =>
-        ResultsLayout.RunFileChange($"an old copy in {folder} can't be deleted", () =>
-        {
-            var files = _copyFolders.Where(Directory.Exists).SelectMany(copy => Directory.GetFiles(copy, "*", SearchOption.AllDirectories));
-            foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
-        });
-
-    private static void CopyFile(SourceEntry file, string target) => ResultsLayout.RunFileChange($"{target} can't be written", () =>
+    private static void CopyFile(SourceEntry file, Action<SourceEntry> write)
     {
         try
         {
-            if (File.Exists(target) && HashOf(SourceEntry.OnDisk(target)) == HashOf(file)) return;
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            using var source = Open(file);
-            OutputFile.Replace(target, source.CopyTo);
+            write(file);
         }
         catch (InvalidDataException error)
         {
             throw new InputException($"{file.Path} in the archive of the class can't be read ({error.Message}); download or pack the archive again");
         }
-    });
-
-    // Never open a file of length zero: it may be a named pipe, and opening that could block forever.
-    private static Stream Open(SourceEntry file) => file.Length == 0 ? Stream.Null : file.Open();
-
-    private static string HashOf(SourceEntry file)
-    {
-        using var stream = Open(file);
-        return Convert.ToHexString(SHA256.HashData(stream));
     }
 }

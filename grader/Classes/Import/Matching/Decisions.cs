@@ -19,7 +19,7 @@ namespace Labs.Grader.Classes;
 /// submission, such as an attempt or a commit. <c>student</c> names the students who get the points, or says 'counts' to select this work,
 /// or 'ignore' to leave it out. A row that names students or says 'counts' is a <i>choice</i>. <c>submitted</c> overrides the submission
 /// time. <c>question</c> says why the grader added the row.</para>
-/// <para>The file is edited by hand, so two rules apply. A row that the instructor has filled in is never changed. And an answer that would
+/// <para>The file is edited by hand, so two rules apply. A row with any text of the instructor is never changed. And an answer that would
 /// be overlooked, such as a time in the wrong column, is an error.</para>
 /// </remarks>
 internal sealed class Decisions
@@ -114,10 +114,11 @@ internal sealed class Decisions
 
     /// <summary>Returns the file's new content, or null if the existing file needs no change.</summary>
     /// <remarks>Rows that the instructor has filled in are kept. All other rows are replaced by rows for the given questions.</remarks>
-    public byte[]? ToCsv(IEnumerable<OpenQuestion> questions)
+    /// <param name="isOwnText">Whether the grader has ever written a text, as a name or as a question.</param>
+    public byte[]? ToCsv(IEnumerable<OpenQuestion> questions, Predicate<string> isOwnText)
     {
         var (table, header) = _columns;
-        var filledIn = _columns.Rows.Where(IsFilledIn).ToList();
+        var filledIn = _columns.Rows.Where(row => IsFilledIn(row, isOwnText)).ToList();
         string body = Write(filledIn) + CsvFile.Write(RowsToAdd(questions, filledIn), table.Separator);
         bool fileExists = this != None;
         if (fileExists && body == Write(_columns.Rows)) return null;
@@ -132,11 +133,12 @@ internal sealed class Decisions
     private Decision? DecisionFor(string name) => _decisionsByName.GetValueOrDefault(name.Trim());
 
     // The grader writes only the columns 'submission' and 'question'. Text in any other column, even in a column that the instructor has
-    // added, must be the instructor's.
-    private bool IsFilledIn(TableRow row)
+    // added, must be the instructor's. So is a note in one of those two.
+    private bool IsFilledIn(TableRow row, Predicate<string> isOwnText)
     {
-        var (nameColumn, questionColumn) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));
-        return row.Cells.Where((_, column) => column != nameColumn && column != questionColumn).Any(cell => cell.Trim().Length > 0);
+        string[] own = ["submission", "question"];
+        return own.Select(name => _columns.UnescapedCell(row, name)).Any(text => text.Length > 0 && !isOwnText(text))
+            || row.Cells.Where((_, column) => own.All(name => _columns.IndexOf(name) != column)).Any(cell => cell.Trim().Length > 0);
     }
 
     // A question lists the names that need a row for the answer (DecisionRowNames). Each name gets at most one new row, which shows the

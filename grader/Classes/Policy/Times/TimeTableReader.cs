@@ -46,10 +46,10 @@ internal static class TimeTableReader
     /// unreadable file has no rows. Only an error about the file's encoding is passed on, because such a file is intact.</remarks>
     public static List<TimedRow> ReadGradebook(UserPath folder, Moment? deadline)
     {
-        var path = folder.Combine(ResultsLayout.GradebookName);
+        var path = new ResultsLayout(folder).FindUnedited(ResultsLayout.GradebookName);
         try
         {
-            var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), IsHeader) : null;
+            var columns = path is null ? null : NamedColumns.Find(Table.Read(path), IsHeader);
             return columns is null ? [] : RowsOf(columns, deadline, (_, text, order) => Moment.TryParse(text, order));
         }
         catch (InputException error) when (!error.IsAboutEncoding)
