@@ -94,9 +94,8 @@ internal static class TextTable
         // it may split all of them. So a line doesn't count if any candidate finds it inside a cell.
         var insideCells = samples.SelectMany(sample => sample.Rows)
             .SelectMany(row => Enumerable.Range(row.Line + 1, row.LastLine - row.Line)).ToHashSet();
-        var (best, score) = samples
-            .Select(sample => (sample.Separator, Score: Score(sample.Rows.FindAll(row => !insideCells.Contains(row.Line)), sample.Separator)))
-            .MaxBy(guess => guess.Score);
+        foreach (var (_, rows) in samples) rows.RemoveAll(row => insideCells.Contains(row.Line));
+        var (best, score) = samples.Select(one => (one.Separator, Score: Score(one.Rows, one.Separator))).MaxBy(guess => guess.Score);
         // A row earns at most 3 points, so a real separator must split at least a third of the rows. A rarer character is just text in
         // a one-column table, for which the comma is the default.
         return score >= 1 ? best : ',';

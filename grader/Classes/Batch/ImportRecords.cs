@@ -30,7 +30,6 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         var decisions = Decisions.ReadToCompare(results.Folder);
         // Each ToCsv merges this run's records with those of earlier runs, and returns the file's whole text. Null means: don't write.
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
-        results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
         if (new TimeBindingsWriter(rules.TimeBindings).ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (rules.Stored is { } stored)
             results.Write(ResultsLayout.Attempts, new AttemptLogWriter(stored.Log).ToCsv(report.Rows, rules.MaxScore));
@@ -40,6 +39,7 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab.
         var aboutLateDays = report.Rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
         results.Ask(decisions, [.. report.Questions, .. aboutLateDays]);
+        results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
     }
 
     // A new batch must not write into a folder that is used for something else. Hidden files, the batch's own file names and

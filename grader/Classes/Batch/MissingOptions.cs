@@ -91,8 +91,9 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         if (source is not { Columns: var columns } || rules.Deadline is not { HasPenalty: true }) return null;
 
         var answers = columns.TimesToChooseFrom.Select(column => ShellWord.Quote($"submitted={RosterCell.Text(columns.Header[column])}"));
-        return $"Which assignment is {columns.Options.Labs.Title}? {PlainText.Line(source.File.Shown)} has the submission times of several. "
-            + $"Add --roster-column with one of these: {string.Join(", ", answers)}. If none of them is right, add --roster-column submitted=.";
+        return $"Which assignment is {columns.Options.Labs.Title}? {PlainText.Line(source.File.Shown)} has the submission times of "
+            + $"several. Add --roster-column with one of these: {string.Join(", ", answers)}. If none of them is right, add "
+            + "--roster-column 'submitted='.";
     }
 
     private string? AboutTimes() => !_unreadInput.LacksTimes ? null :

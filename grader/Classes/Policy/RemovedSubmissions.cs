@@ -68,7 +68,7 @@ internal sealed class RemovedSubmissions
     {
         var roster = _import.Settings.Roster;
         if (_import.Settings.Decisions.ChoiceOf(name) is { NamesStudents: true } decision && roster.Members.Count > 0)
-            return [.. DecidedStudents.Resolve(decision, roster).Select(student => student.Login)];
+            return [.. DecidedStudents.Resolve(decision, roster, _import.Listing.Submissions).Select(student => student.Login)];
 
         var sameNumber = MoodleNames.ParticipantIn(name) is { } number ? _byParticipant[number] : [];
         string[] logins = [.. sameNumber.SelectMany(_import.Authorship.StudentsOf).Select(student => student.Login)];

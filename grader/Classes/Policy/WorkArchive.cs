@@ -167,6 +167,10 @@ internal sealed class WorkArchive(
         if (withSameSources.Count > 0)
             return (withSameSources[0], withSameSources);
 
+        // A commit has a copy only if it was uploaded.
+        if (past.Result?.Commit is not null && (HasFolderPerStudent || !past.IsLogged))
+            return (null, []);
+
         // The same files can get another hash if the grading settings have changed, such as the lab. Read hashes the copy under today's
         // settings, so search the download again with that hash.
         var copy = savedSources.Read(past.Submission, past.Attempt.Hash, past.Label);

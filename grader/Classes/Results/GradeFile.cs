@@ -242,7 +242,7 @@ internal sealed partial class GradeFile
     }
 
     // Matches a number with decimals, such as '8,5' or '1,000.00', unless it has three: the mark could then be a thousands separator.
-    [GeneratedRegex("^-?[0-9.,]*[0-9][.,]([0-9]{1,2}|[0-9]{4,5})$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex("^-?[0-9.,]*[0-9][.,]([0-9]{1,2}|[0-9]{4,5})$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalNumber();
 
     // A student in the grade file, with all of that student's rows.

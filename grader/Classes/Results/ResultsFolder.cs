@@ -113,11 +113,17 @@ internal sealed class ResultsFolder(UserPath path)
     }
 
     /// <summary>Puts the open questions into <c>decisions.csv</c>, in place of the rows that have only text of earlier runs.</summary>
+    /// <remarks>Call this before writing <c>matching.csv</c>, which shows that an earlier run has used the folder.</remarks>
     public void Ask(Decisions decisions, IReadOnlyList<OpenQuestion> questions) => Change(ResultsLayout.QuestionsRecord, () =>
     {
         var written = new WrittenList(path.Combine(ResultsLayout.QuestionsRecord));
+        bool isOfEarlierRelease = !written.Exists && File.Exists(ResultsLayout.PathOf(path, ResultsLayout.Matching));
         written.Add(questions.SelectMany(question => question.DecisionRowNames.Append(question.Problem)).Select(HashOf));
-        if (decisions.ToCsv(questions, isOwnText: text => written.Contains(HashOf(text))) is { } changed) Replace(Decisions.FileName, changed);
+        if (decisions.ToCsv(questions, IsOwnText) is { } changed) Replace(Decisions.FileName, changed);
+
+        // Releases before 1.23.0 kept no record, so a note in their files shows only if it was added to one of today's questions.
+        bool IsOwnText(string text) => written.Contains(HashOf(text))
+            || (isOfEarlierRelease && !questions.Any(question => text.Contains(question.Problem, StringComparison.Ordinal)));
 
         static string HashOf(string text) => SourceHash.Of([SourceFile.OfText("", text.Trim())]);
     });

@@ -36,9 +36,11 @@ internal sealed class ResultsOutput(ResultsFolder results, Action<string, byte[]
     }
 
     /// <summary>Tells the instructor about the outputs and copies that were moved; empty if there are none.</summary>
-    public IEnumerable<string> Warnings() => MovedFile.Describe(_moved.Concat(results.Layout.Copies.Moved)).ToArray() is [_, ..] lines
-        ? [.. lines, $"Labs doesn't read the moved files. Scores and remarks belong in {results.Folder.Combine(ResultsLayout.Adjustments)}."]
-        : [];
+    public IEnumerable<string> Warnings() => _moved.Concat(results.Layout.Copies.Moved).ToArray() is not [_, ..] moved ? [] :
+    [
+        .. MovedFile.Describe(moved),
+        $"Labs doesn't read the moved files. Scores and remarks belong in {results.Folder.Combine(ResultsLayout.Adjustments)}.",
+    ];
 
     private OwnedFolder Open(string subfolder)
     {

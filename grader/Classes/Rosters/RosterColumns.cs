@@ -83,7 +83,8 @@ internal sealed class RosterColumns
     ];
 
     /// <summary>The submission times of several assignments, none of which is read until the instructor has chosen.</summary>
-    public IReadOnlyList<int> TimesToChooseFrom => Options.Columns.ContainsKey(RosterField.Submitted) ? [] : ExportColumns.RivalTimesIn(this);
+    public IReadOnlyList<int> TimesToChooseFrom =>
+        Options.Columns.ContainsKey(RosterField.Submitted) ? [] : ExportColumns.RivalTimesIn(this);
 
     /// <summary>The columns that are not read, and that are not known to be harmless.</summary>
     public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.FindIn(this)];

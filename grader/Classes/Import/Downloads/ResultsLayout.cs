@@ -104,7 +104,8 @@ internal sealed partial class ResultsLayout(UserPath path)
         OwnFiles.Where(file => file is { Role: not FileRole.Output, MayBeEmpty: false }).Select(file => file.Name);
 
     /// <summary>The sentence, without its full stop, to append to any message that advises grading the class into a new folder.</summary>
-    public static string CopyAdvice => "To keep your answers and the replaced attempts, first copy these into the new folder, if they exist: "
+    public static string CopyAdvice =>
+        "To keep your answers and the replaced attempts, first copy these into the new folder, if they exist: "
         + string.Join(", ", OwnFiles.Where(file => file.Since == Since.EarlierFolder).Select(file => file.Name));
 
     /// <summary>The folder for sources: earlier attempts, Git commits, and submissions that can't be read in place.</summary>

@@ -57,7 +57,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, CopiesFolder co
         [.. files.Select(file => (InMemory(file), SafeName.OfPath(file.Path)))];
 
     /// <summary>Opens an attempt as if it had already been copied.</summary>
-    /// <param name="files">The result of <see cref="FilesOf"/> for the uploads.</param>
+    /// <param name="files">The result of <c>FilesOf</c> for the uploads.</param>
     /// <remarks>An archive inside an archive has a size limit. <see cref="SourceEntry.AsOnDisk"/> exempts the student's upload from it,
     /// because the nesting in the class's archive is not the student's doing.</remarks>
     public static HandedInFiles Open(string name, Upload[] uploads, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>

@@ -29,7 +29,7 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     {
         if (decisions.AboutStudentsOf(submission) is { } decision)
         {
-            var decided = DecidedStudents.Resolve(decision, roster);
+            var decided = DecidedStudents.Resolve(decision, roster, submissions);
             return [.. decided.Select(member => new Claim(submission, member, ClaimKind.Decided) { MatchedBy = Decisions.FileName })];
         }
 

@@ -11,22 +11,27 @@ internal static class DecidedStudents
 {
     /// <summary>Lists the students that a decision names, without duplicates.</summary>
     /// <exception cref="InputException">A name is not on the roster, or is ambiguous.</exception>
-    public static IEnumerable<RosterStudent> Resolve(Decision decision, Roster roster) =>
-        NamesIn(decision.StudentCell, roster).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
-
-    // Spaces and commas may separate names, but they also occur within a name, as in 'Rivera, Ana'. So a cell that the roster knows as a
-    // whole is not split, and a cell with a semicolon is split only at semicolons. Any other cell is split at its commas, and also at its
-    // spaces unless the roster knows each piece.
-    private static string[] NamesIn(string cell, Roster roster)
+    /// <param name="submissions">The class's submissions. Without a roster, Labs calls the students by their names.</param>
+    public static IEnumerable<RosterStudent> Resolve(Decision decision, Roster roster, IEnumerable<ClassSubmission> submissions)
     {
-        if (IsKnown(cell)) return [cell];
+        return NamesIn(decision.StudentCell, IsKnown).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
+
+        bool IsKnown(string name) => roster.Members.Count == 0
+            ? submissions.Any(submission => submission.Name == name || submission.Authors.Any(author => author.Name == name))
+            : roster.Knows(name) || roster.Printed.WithLabel(name) is not null || roster.Printed.WithName(name).Count > 0;
+    }
+
+    // Spaces and commas may separate names, but they also occur within a name, as in 'Rivera, Ana'. So a cell that is a known name as a
+    // whole is not split, and a cell with a semicolon is split only at semicolons. Any other cell is split at its commas, and also at its
+    // spaces unless each piece is known.
+    private static string[] NamesIn(string cell, Func<string, bool> isKnown)
+    {
+        if (isKnown(cell)) return [cell];
         if (cell.Contains(';')) return Split(';');
-        return Split(',').All(IsKnown) ? Split(',') : Split(',', ' ');
+        return Split(',').All(isKnown) ? Split(',') : Split(',', ' ');
 
-        bool IsKnown(string name) =>
-            roster.Knows(name) || roster.Printed.WithLabel(name) is not null || roster.Printed.WithName(name).Count > 0;
-
-        string[] Split(params char[] separators) => cell.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] Split(params char[] separators) =>
+            cell.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
     // Returns one student, or the members of a group. "place" is the file and line, for error messages.

@@ -73,8 +73,8 @@ internal static partial class CanvasEvidence
         bool isKnownCanvasId = roster.Index.Find(name.Person with { Name = "" }).Candidates.Count > 0;
         if (isKnownCanvasId) return false;
 
-        // A roster may have Canvas's ids under a heading for student numbers, and a login such as 'riveraana' may equal Canvas's form of the
-        // name. So neither is evidence if the author is a student's name in that form: in lowercase, and without spaces.
+        // A roster may have Canvas's ids under a heading for student numbers, and a login such as 'riveraana' may equal Canvas's form of
+        // the name. So neither is evidence if the author is a student's name in that form: in lowercase, and without spaces.
         bool hasNameInCanvasForm =
             !name.Author.Any(letter => char.IsUpper(letter) || letter is ' ' or '_') && roster.Index.Find(name.Person).Candidates.Count > 0;
         return !hasNameInCanvasForm && (roster.HasOwnId(name.AuthorId) || roster.HasOwnId(name.Author));

@@ -52,8 +52,8 @@ public sealed partial class BatchTests
             ]));
         Assert.That(_class.Read("out/grace/report.txt"), Does.Contain("busy-loop: "));
         Assert.That(_class.Read("out/carol/report.txt"), Does.Contain("echo/src/Theirs.cs:6:61: error RS0030: 'System.IO' can't be used"));
-        string alice = _class.Read("out/gradebook.csv").Split("\r\n")[1];
-        Assert.That(alice, Does.StartWith("\"alice\",\"5\",\"5\",\"3\",\"2\",\"24\",\"0\",\"\","));
+        string[] columns = ["student", "score", "max_score", "part_A", "part_B", "trials", "failed_scenarios", "note"];
+        Assert.That(columns.Select(name => _class.Column(name)[0]), Is.EqualTo(["alice", "5", "5", "3", "2", "24", "0", ""]));
     }
 
     [Test]
@@ -167,7 +167,7 @@ public sealed partial class BatchTests
         Assert.That(second.Output, Does.Match(@"\nbob resubmitted, and previously had 5 points. Now: 0 \(doesn't compile, or breaks a rule; bob~\w{7} \(graded earlier\) would get up to 5 points\).\n"));
         Assert.That(second.Output, Does.Contain("\ncarol had 0 points, and is no longer in the gradebook.\n"));
         Assert.That(second.Output, Does.Contain("\ndora is new. Now: 0 ("));
-        Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"5\"").And.Not.Contain("carol"));
+        Assert.That(_class.Read("class/results/gradebook.csv"), Does.Contain("\"alice\",\"graded\",\"5\"").And.Not.Contain("carol"));
         Assert.That((third.Status, third.Error), Is.EqualTo((0, "")), "alice has all points");
         Assert.That(third.Output, Does.StartWith("1 submission has no result yet; --resume without --only grades them.\necho: 3 submissions, 1 with "));
         Assert.That(File.GetLastWriteTimeUtc(_class.PathOf("class/results/bob/result.json")), Is.GreaterThan(sources));
@@ -230,9 +230,10 @@ public sealed partial class BatchTests
         const string Line = @"3 = 5 - 2 \(2 days late: submitted 17 Oct 06:00 \(commit [0-9a-f]{7}\); due 15 Oct 23:59; no extension";
         Assert.That(outcome.Output, Does.Match($"\n    Cleo: no submission\n.*\n    Ana; Bo: {Line}; the points of team-7"), outcome.Error);
         Assert.That(_class.Read("out/team-7/report.txt"), Does.Match($"^echo: 3 of 5 points\n\nThis result counts for Ana; Bo.\nAna; Bo: {Line}"));
-        string[] gradebook = _class.Read("out/gradebook.csv").Split("\r\n");
         Assert.That(SampleGradebook.Column(_class.Read("out/gradebook.csv"), "login"), Is.EqualTo(new[] { "ana", "bo", "cleo" }));
-        Assert.That(gradebook[2], Does.Contain("\"3\",\"2\",\"2026-10-17 08:00 +02:00\",\""));
+        Assert.That(
+            ((string[])["final_score", "days_late", "handed_in"]).Select(name => _class.Column(name)[1]),
+            Is.EqualTo(["3", "2", "2026-10-17 08:00 +02:00"]));
     }
 
     [Test]
@@ -258,12 +259,12 @@ public sealed partial class BatchTests
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
         Assert.That(
-            written.Select(file => file.Split('/', '\\')[0]).Except([".labs-lock", ".labs-results"]),
+            written.Select(file => file.Split('/', '\\')[0]).Except([".labs-lock", ".labs-questions", ".labs-results"]),
             Is.EqualTo(["adjustments.csv", "attempts.csv", "decisions.csv", "matching.csv", "options.csv", "submissions", "versions.csv"]));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
         Assert.That(_class.Read("out/matching.csv"), Does.Contain("\"echo-ana\",\"replaced\","));
-        Assert.That(_class.Read("out/gradebook.csv").Split("\r\n")[1], Does.StartWith("\"echo-ana-1\",\"5\",").And.Contain(",\"ana\","));
+        Assert.That(((string[])["student", "score", "login"]).Select(name => _class.Column(name)[0]), Is.EqualTo(["echo-ana-1", "5", "ana"]));
     }
 
     [Test]

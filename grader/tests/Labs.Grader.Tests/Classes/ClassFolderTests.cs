@@ -134,7 +134,7 @@ public sealed class ClassFolderTests
             SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.WriteCopies();
         }
 
-        string[] copies = Directory.GetFiles(At("out/submissions"), "*", SearchOption.AllDirectories);
+        string[] copies = Directory.GetFiles(At("out/submissions"), "*.zip", SearchOption.AllDirectories);
         Assert.That(
             copies.Select(copy => Relative(At("out/submissions"), copy)).Order(StringComparer.Ordinal),
             Is.EqualTo(new[] { "arivera_11/lab-1.zip", "bo_12/lab.zip" }));
@@ -312,7 +312,8 @@ public sealed class ClassFolderTests
         Assert.That(listing.Submissions.Select(student => student.DefaultVersion.Refusal), Is.EqualTo(
             new[] { "the submission has 500 MB, but the limit is 256 MB; submit only the lab's sources", null }));
         Assert.That(
-            Directory.GetFiles(At("out"), "*", SearchOption.AllDirectories), Is.EqualTo(new[] { At("out/submissions/bo/Theirs.cs") }));
+            Directory.GetFiles(At("out"), "*", SearchOption.AllDirectories),
+            Is.EquivalentTo([At("out/submissions/bo/Theirs.cs"), At("out/submissions/.labs-copies/bo")]));
     }
 
     [TestCase("ana/A.cs/B.cs", "ana/A.cs is both a file and a folder; rename one")]

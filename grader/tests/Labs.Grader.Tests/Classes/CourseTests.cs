@@ -65,7 +65,7 @@ public sealed class CourseTests
         Assert.That(Totals("total").Zip(Totals("max_total")), Is.EqualTo(new[] { ("", "60"), ("30", "60") }));
     }
 
-    [TestCase("\"no submission\",\"\"", "\"nothing came\",\"\"", TestName = "A_reworded_note_changes_no_total")]
+    [TestCase("submission\",\"no submission\"", "submission\",\"nothing came\"", TestName = "A_reworded_note_changes_no_total")]
     [TestCase("\"state\"", "\"other\"", TestName = "A_gradebook_without_states_is_read_by_its_notes")]
     public void A_student_without_a_submission_has_0_points(string text, string other)
     {

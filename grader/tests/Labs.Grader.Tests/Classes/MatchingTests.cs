@@ -253,13 +253,14 @@ public sealed class MatchingTests
         folder.Write(Decisions.FileName, "Lab 2;;\n\nStudent;Submission;Why\nana;'-x;by mail\n;old;\n;open;ask her\n");
         OpenQuestion[] questions = [new(QuestionKind.Author, "?", "", ["-x", "open", "=new"])];
 
-        byte[] file = Decisions.Read(folder.Path).ToCsv(questions)!;
+        byte[] file = Decisions.Read(folder.Path).ToCsv(questions, isOwnText: _ => true)!;
         File.WriteAllBytes(Path.Combine(folder.Path, Decisions.FileName), file);
 
         Assert.That(
             Encoding.UTF8.GetString(file).Replace("\"", "", StringComparison.Ordinal),
             Is.EqualTo("\uFEFFLab 2;;\r\n\r\nStudent;Submission;Why\r\nana;'-x;by mail\r\n;open;ask her\r\n;'=new;\r\n"));
-        Assert.That(Decisions.Read(folder.Path).ToCsv(questions), Is.Null, "a file that needs no change isn't written");
+        Assert.That(Decisions.Read(folder.Path).ToCsv(questions, isOwnText: _ => true), Is.Null,
+            "a file that needs no change isn't written");
     }
 
     [TestCase("ana,counts,,\nana,,2026-10-15 12:00,When was it handed in?")]

@@ -157,7 +157,7 @@ public sealed class RosterTests
 
         string gradebook = Gradebook.ToCsv([], rules.GradesWithoutSubmission());
 
-        Assert.That(gradebook, Does.Contain(",\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
+        Assert.That(gradebook, Does.Contain("\n\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
     }
 
     private Roster Read(string table, RosterOptions? options = null)

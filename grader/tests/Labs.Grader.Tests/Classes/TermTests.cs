@@ -279,7 +279,8 @@ public sealed class TermTests
         Assert.That(Run(Course), Does.Contain("vault has incomplete grades"));
         Assert.That(Totals("total").Concat(Totals("note")), Is.EqualTo(["80", "", "", "vault: incomplete"]));
 
-        // The gradebook of an earlier release lacks the column.
+        // The gradebook of an earlier release lacks the column, and is in no list.
+        File.Delete(_course.PathOf("out/.labs-results"));
         Write("out/gradebook.csv", _course.Read("out/gradebook.csv").Replace("missing_points", "other", StringComparison.Ordinal));
         Assert.That(Run(Course), Does.Contain("vault has incomplete grades"));
     }

@@ -22,7 +22,8 @@ public sealed class StoredCheckoutTests
 
         Assert.That(refused.Error, Does.Contain("line 3: '(days)' in the column 'Extension'"));
         Assert.That(resumed.Error + totals.Error, Is.Empty);
-        Assert.That(new[] { afterRefusal, folder.Read("results/gradebook.csv") }, Is.All.EqualTo(gradebook));
+        string afterResume = Classes.Gradebook.InFormerOrder(folder.Read("results/gradebook.csv"));
+        Assert.That(new[] { afterRefusal, afterResume }, Is.All.EqualTo(gradebook));
         Assert.That(SampleGradebook.Column(gradebook, "framework"), Is.All.EqualTo("1.20.0"));
     }
 

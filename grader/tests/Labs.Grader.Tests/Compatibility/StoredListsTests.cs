@@ -59,7 +59,7 @@ public sealed class StoredListsTests
 
         string output = TermRun.Run(folder, ["batch", "results"], graded);
 
-        Assert.That((graded.Count, folder.Read("results/gradebook.csv")), Is.EqualTo((0, gradebook)));
+        Assert.That((graded.Count, Gradebook.InFormerOrder(folder.Read("results/gradebook.csv"))), Is.EqualTo((0, gradebook)));
         string[] kept = ["results/canvas-kept-1.csv", "results/itoben_12/report-kept-1.txt"];
         Assert.That(kept.Select(folder.Read), Has.All.EndWith("Mine."));
         Assert.That(output, Does.Contain("Labs can't tell whether").And.Not.Contain("gradebook-kept").And.Not.Contain("were not replaced"));

@@ -35,7 +35,8 @@ public sealed class StoredRemarksTests
         const string Copy = "results/submissions/itoben_12~9d0a036", Source = "kv-server/src/Hasty.cs";
         using var folder = Unpacked();
         string handedIn = folder.Read($"{Copy}/{Source}");
-        foreach (string path in (string[])["results/gradebook.csv", $"{Copy}/{Source}"]) File.AppendAllText($"{folder.Path}/{path}", "Mine.");
+        foreach (string path in (string[])["results/gradebook.csv", $"{Copy}/{Source}"])
+            File.AppendAllText($"{folder.Path}/{path}", "Mine.");
         Assert.That(Course(folder).Error, Does.Contain("it was edited"));
         List<(string Name, string Source)> graded = [];
 

@@ -38,12 +38,14 @@ public sealed class ArrivingScoreTests
         using var course = new OneStudent();
         course.Download(("ana/Server.cs", 99));
         string[] headings = ["", " - Max Points", " - Submission Time", " - Lateness (H:M:S)"];
-        course.Folder.Write("roster.csv", $"Email,{string.Join(',', ((string[])["KV server", "Lock"]).SelectMany(_ => headings, string.Concat))}\n"
+        string[] assignments = ["KV server", "Lock"];
+        course.Folder.Write("roster.csv", $"Email,{string.Join(',', assignments.SelectMany(_ => headings, string.Concat))}\n"
             + "ana@uni.example,30,30,2026-10-29 10:00:00 +0000,00:00:00,,70,2026-11-07 10:00:00 +0000,34:01:00");
 
         var refusal = RefusedBatch.Of(() => course.Run("--dry-run"));
 
-        Assert.That(refusal?.Problems.Single(), Does.Contain("'submitted=KV server - Submission Time', 'submitted=Lock - Submission Time'"));
+        Assert.That(refusal?.Problems.Single(),
+            Does.Contain("'submitted=KV server - Submission Time', 'submitted=Lock - Submission Time'"));
         Assert.That(course.Grade("--roster-column", $"submitted={heading}"), Is.EqualTo(score));
     }
 
@@ -124,7 +126,8 @@ public sealed class ArrivingScoreTests
     {
         string[] logins = ["ana", "bo", "cy", "di"];
         using var course = new OneStudent { HasPenalty = false };
-        course.Folder.Write("roster.csv", $"login,Bonus\n{string.Join('\n', logins.Zip(entries.Split(','), (login, entry) => $"{login},{entry}"))}");
+        var rows = logins.Zip(entries.Split(','), (login, entry) => $"{login},{entry}");
+        course.Folder.Write("roster.csv", string.Join('\n', rows.Prepend("login,Bonus")));
         course.Download([.. logins.Select(login => ($"{login}/Server.cs", 99))]);
 
         course.Run("--dry-run");

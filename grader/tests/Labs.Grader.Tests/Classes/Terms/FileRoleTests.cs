@@ -23,6 +23,18 @@ public sealed class FileRoleTests
     }
 
     [Test]
+    public void A_note_that_was_added_to_a_question_of_an_earlier_release_stays()
+    {
+        using var course = Graded("stray/Server.cs");
+        File.Delete($"{course.Folder.Path}/out/.labs-questions");
+        course.Decide("stray,,,stray is not on the roster (mailed Ana)", "gone,,,gone is not on the roster");
+
+        course.Run();
+
+        Assert.That(course.Folder.Read("out/decisions.csv"), Does.Contain("mailed Ana").And.Not.Contain("gone"));
+    }
+
+    [Test]
     public void A_question_without_a_note_goes_when_it_is_settled()
     {
         using var course = Graded("stray/Server.cs");
@@ -40,9 +52,11 @@ public sealed class FileRoleTests
     {
         using var course = Graded(OnTime);
         course.Folder.Write("course.csv", "results\nout\n");
-        course.Folder.Write("out/gradebook.csv", course.Folder.Read("out/gradebook.csv").Replace("\"30\"", "\"15\"", StringComparison.Ordinal));
+        string gradebook = course.Folder.Read("out/gradebook.csv");
+        course.Folder.Write("out/gradebook.csv", gradebook.Replace("\"30\"", "\"15\"", StringComparison.Ordinal));
 
-        string[] errors = [Run(course, "course", "course.csv", "--out", "course").Error, Run(course, "copies", "out", "--out", "pairs").Error];
+        string[] errors =
+            [Run(course, "course", "course.csv", "--out", "course").Error, Run(course, "copies", "out", "--out", "pairs").Error];
         course.Folder.Write("out/adjustments.csv", "student,add,reason\nana,-1,Style");
         course.Run();
 
@@ -87,8 +101,9 @@ public sealed class FileRoleTests
 
         Assert.That(Directory.GetFiles(folder, "picture*").Select(Path.GetFileName), Is.EqualTo(["picture-2-kept-1.html"]));
 
-        void Draw(params string[] names) => new Classes.SubmissionFolder(new Classes.ResultsFolder($"{course.Folder.Path}/out"), "rothana_11")
-            .WritePictures(names.ToDictionary(name => name, _ => "<p>"u8.ToArray()));
+        void Draw(params string[] names) =>
+            new Classes.SubmissionFolder(new Classes.ResultsFolder($"{course.Folder.Path}/out"), "rothana_11")
+                .WritePictures(names.ToDictionary(name => name, _ => "<p>"u8.ToArray()));
     }
 
     [Test]
@@ -136,7 +151,8 @@ public sealed class FileRoleTests
 
         Assert.That(course.Grade(), Is.EqualTo("30"));
 
-        Assert.That(new[] { $"{copy}-kept-1/{file}", $"{copy}/{file}" }.Select(course.Folder.Read), Is.EqualTo([Note, "// passes 99 05T10:00:00\n"]));
+        Assert.That(new[] { $"{copy}-kept-1/{file}", $"{copy}/{file}" }.Select(course.Folder.Read),
+            Is.EqualTo([Note, "// passes 99 05T10:00:00\n"]));
     }
 
     [Test]

@@ -67,12 +67,13 @@ public sealed partial class KeptAttemptTests
     }
 
     [Test]
-    public void An_edited_copy_is_not_graded_and_the_old_download_restores_it()
+    public void An_edited_copy_without_a_record_is_not_graded_and_the_old_download_restores_it()
     {
         using var ana = Graded(OnTime, 99);
         ana.Download((Late, 0));
         ana.Grade();
         ana.Folder.Write($"out/submissions/rothana_11~{ana.Cell("submission_hash")[..7]}/{Term.Lab}/src/Server.cs", "// passes 2 1");
+        Array.ForEach(Directory.GetFiles($"{ana.Folder.Path}/out/submissions", "*.json"), File.Delete);
         TermRun.ChangeSuite(ana.Folder, "out");
 
         Assert.That(new[] { ana.Grade("--regrade"), ana.Grade() }, Is.All.Empty);

@@ -42,6 +42,16 @@ public sealed class PrintedNameTests
         Assert.That(SampleGradebook.Column(course.Folder.Read("out/gradebook.csv"), "final_score"), Is.EqualTo(["30", "30"]));
     }
 
+    [Test]
+    public void Without_a_roster_a_name_from_the_download_is_one_student()
+    {
+        var submission = SampleGradebook.Work("Ana Roth_70_assignsubmission_file") with { Authors = [new("Ana Roth", [])] };
+
+        var students = Classes.DecidedStudents.Resolve(new("", "stray", "Ana Roth", At: null), Classes.Roster.None, [submission]);
+
+        Assert.That(students.Select(student => student.Name), Is.EqualTo(["Ana Roth"]));
+    }
+
     private static OneStudent Downloaded(string roster)
     {
         var course = new OneStudent { HasPenalty = false };

@@ -70,7 +70,8 @@ internal static class TermCheck
         var file = AdjustmentFile.None with { Remarks = [.. printed.Select(one => new Remark(Line: 2, one.Name, Text: one.Name))] };
         var remarked = GradeRecipient.All(authors, file).SelectMany(one => one.Remarks, (one, remark) => (one.Member!.Login, remark.Text));
         var decided = printed.SelectMany(
-            one => DecidedStudents.Resolve(new Decision("", "work", one.Name, At: null), authors.Roster), (one, named) => (named.Login, one.Name));
+            one => DecidedStudents.Resolve(new Decision("", "work", one.Name, At: null), authors.Roster, authors.Submissions),
+            (one, named) => (named.Login, one.Name));
 
         Assert.That(remarked.Order(), Is.EqualTo(printed.Order()));
         Assert.That(decided, Is.EqualTo(printed));

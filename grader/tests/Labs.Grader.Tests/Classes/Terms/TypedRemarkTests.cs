@@ -19,8 +19,8 @@ public sealed class TypedRemarkTests
         "resent = true;", "for (int i = 0; i < n; i++) { Get(key); }", "\t", "    ", " ", "Style | 3", "a,b,c", "\"", "\"Neat\"", "\";\"",
         "\",\"", "Don't call Get(key)", "# Title", "- item", "1. first", "> quote", "**bold** _x_ `code` ```", "[link](https://a.example)",
         "<script>alert(1)</script>", "</blockquote>", "&amp; &#64;", @"C:\new\*", "@ben", "=SUM(A1)", "##[error]", "sep=;", "_x000D_",
-        "می\u200cخواهم", "\u200fسلام", "👩\u200d💻", "❤\ufe0f", "🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f", "Grüße", "很好",
-        "\uf0b7", "\ufffd", Escape, Reversal,
+        "می\u200cخواهم", "\u200fسلام", "👩\u200d💻", "❤\ufe0f", "🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f",
+        "Grüße", "很好", "\uf0b7", "\ufffd", Escape, Reversal,
     ];
 
     // Code has the same separators in each line, which is what makes it look like a table.
@@ -130,7 +130,8 @@ public sealed class TypedRemarkTests
         }
 
         var xml = rows.Select(row => $"<row>{string.Concat(row.Select(Cell))}</row>");
-        File.WriteAllBytes($"{Directory.CreateDirectory($"{course.Folder.Path}/out")}/adjustments.xlsx", TableTests.Book(string.Concat(xml)));
+        Directory.CreateDirectory($"{course.Folder.Path}/out");
+        File.WriteAllBytes($"{course.Folder.Path}/out/adjustments.xlsx", TableTests.Book(string.Concat(xml)));
 
         static string Cell(string text) => "<c t='inlineStr'><is><t xml:space='preserve'>"
             + Regex.Replace(SecurityElement.Escape(text), "_(?=x000D_)|\u001b", match => $"_x{(int)match.Value[0]:X4}_") + "</t></is></c>";

@@ -31,8 +31,12 @@ public sealed class UnreadTextTests
 
         string output = Run(folder, Ignoring("No.", "Born", "Major", "Advisor", "Status"));
 
-        Assert.That(Quotes(output), Has.Length.EqualTo(1).And.All.StartWith(
-            "Column 'Status': 'on leave' (s0*), 'in hospital' (s1*), 'not excused' (s6*), 'Excused by the dean' (s4), 'EX' (s5)."));
+        Assert.That(Quotes(output), Is.EqualTo(
+        [
+            "Column 'No.': 40 entries.", "Column 'Born': 40 entries.", "Column 'Major': 40 entries.", "Column 'Advisor': 40 entries.",
+            "Column 'Status': 'on leave' (s0*), 'in hospital' (s1*), 'not excused' (s6*), 'Excused by the dean' (s4), 'EX' (s5); "
+                + "40 entries in all.",
+        ]));
     }
 
     [Test]
@@ -64,7 +68,8 @@ public sealed class UnreadTextTests
 
         string output = Run(folder, "--grade-file", "export.csv", "--grade-column", "1");
 
-        Assert.That(Quotes(output), Is.EqualTo(["Column 'Notes' of export.csv: '2 more points' (ana)."]));
+        Assert.That(Quotes(output), Is.EqualTo(
+            ["Column 'Notes' of roster.csv: 3 entries.", "Column 'Notes' of export.csv: '2 more points' (ana)."]));
     }
 
     [Test]
@@ -142,7 +147,7 @@ public sealed class UnreadTextTests
     {
         using var folder = ClassWith("Excused", [.. Enumerable.Range(0, 22).Select(i => $"s{i},{OnTime},yes")]);
 
-        Assert.That(Quotes(Run(folder, Ignoring("Excused"))).Single(), Does.Contain("(s0, ").And.EndWith(", s21)."));
+        Assert.That(Quotes(Run(folder, Ignoring("Excused"))).Single(), Does.Contain("(s0, ").And.EndWith(", s21); 22 entries in all."));
     }
 
     [TestCase("Excused", "no")]
