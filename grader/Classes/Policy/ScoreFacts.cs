@@ -24,7 +24,9 @@ internal static class ScoreFacts
     /// <param name="score">The points before the late penalty. If they are 0, the time doesn't matter and is left out.</param>
     public static IEnumerable<ScoreFact> OfSubmission(ClassSubmission submission, CountedWork work, int score)
     {
-        if (score > 0 && work.Counted.Lateness.ToFact(score) is { } time)
+        // While the choice is open, the least late version stands in. That it is on time says nothing about the one that will count.
+        bool isTimeKnown = !work.IsChoiceOpen || work.Counted.Lateness.Days > 0;
+        if (score > 0 && isTimeKnown && work.Counted.Lateness.ToFact(score) is { } time)
             yield return time;
 
         foreach (var fact in work.FactsAboutOtherVersions())

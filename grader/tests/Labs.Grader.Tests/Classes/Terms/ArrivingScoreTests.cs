@@ -91,7 +91,7 @@ public sealed class ArrivingScoreTests
 
         course.Run("--dry-run");
 
-        Assert.That(course.Output, Does.Contain("the trials will decide which version counts"));
+        Assert.That(course.Output, Does.Contain("Ana Roth: the trials will decide which version counts\n"));
         Assert.That(new[] { course.Output, course.Folder.Read("out/matching.csv") }, Has.None.Match(@"(\.cs|~\w{7}|download) counts"));
     }
 
