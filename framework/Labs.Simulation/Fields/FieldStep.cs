@@ -44,6 +44,7 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     public string? Arguments { get; init; }
 
     /// <summary>A line that ran in this step; <see langword="null"/> if none is known.</summary>
+    /// <remarks>It need not have changed anything, so never name it for a change. <see cref="Lines"/> has those lines.</remarks>
     public SourceLine? Source { get; init; }
 
     /// <summary>For each of the <see cref="Changes"/>, the source line that made it, or all the lines that may have. A change is left out
