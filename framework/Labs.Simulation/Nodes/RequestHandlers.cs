@@ -105,7 +105,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         if (!mayReply)
             return;
         _openRequests.Remove(request);
-        Network.SendReply(owner, request, reply, Kernel.LineRecorders?.Replies.OriginOf(reply) ?? fallbackOrigin);
+        Network.SendReply(owner, request, reply, Kernel.LineRecorders?.Replies.TakeOriginOf(reply) ?? fallbackOrigin);
         owner.EndEffect(EffectKind.Reply);
     }
 
@@ -116,6 +116,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         // CompleterOf returns below.
         Kernel.WaitRecorders?.Awaits.RecordReturn(replyTask);
         Kernel.LineRecorders?.Tasks.TrackCompleter(owner, replyTask);
+        Kernel.LineRecorders?.Replies.Expect(replyTask);
         try
         {
             object? result = replyTask is null ? null : await replyTask;

@@ -148,8 +148,14 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to complete a task, as with <c>SetResult</c>, so that the trace can cite it for the
     /// result.</summary>
     /// <param name="method">As for <see cref="Acts"/>; empty if the line is the return of an async method.</param>
-    public static void Completes(string file, int line, string method) =>
-        Kernel?.LineRecorders!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
+    public static void Completes(string file, int line, string method)
+    {
+        if (Kernel is not { LineRecorders: { } lines })
+            return;
+        lines.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
+        if (method.Length > 0)
+            lines.Replies.RecordCompletion();
+    }
 
     /// <summary>Marks that the line of <see cref="Completes"/> has completed its task.</summary>
     public static void Completed() => Kernel?.LineRecorders!.Tasks.EndCompletion();
@@ -173,8 +179,10 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to await a task, and begins a wait that <see cref="Resumes"/> ends.</summary>
     public static void Awaits(Task? task, string file, int line)
     {
-        if (Kernel is { } kernel && task is { IsCompleted: false })
-            kernel.WaitRecorders!.Awaits.RecordAwait(task, new SourceLine(file, line));
+        if (Kernel is not { } kernel || task is not { IsCompleted: false })
+            return;
+        kernel.WaitRecorders!.Awaits.RecordAwait(task, new SourceLine(file, line));
+        kernel.LineRecorders!.Replies.Expect(task);
     }
 
     /// <summary>Marks a line that is about to await an item from a channel.</summary>

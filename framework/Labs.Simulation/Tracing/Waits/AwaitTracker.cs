@@ -144,9 +144,10 @@ internal sealed class AwaitTracker(Kernel kernel)
         return hasWaitedForChannel ? waits.Find(wait => wait.Task is null) : newest;
     }
 
-    // The task of a suspended async method has the runtime type AsyncStateMachineBox<TResult, TStateMachine>. The framework's own async
-    // methods don't count, because they aren't instrumented, and so have no inner wait to report.
-    private static bool IsOfAsyncMethod(Task task) =>
+    /// <summary>Whether a task is that of a suspended async method, whose runtime type is <c>AsyncStateMachineBox</c>.</summary>
+    /// <remarks>The framework's own async methods don't count, because they aren't instrumented, and so have no inner wait to
+    /// report.</remarks>
+    public static bool IsOfAsyncMethod(Task task) =>
         task.GetType().GenericTypeArguments is [_, var stateMachine] && stateMachine.Assembly != typeof(AwaitTracker).Assembly
         && stateMachine.Assembly != typeof(INode).Assembly && typeof(IAsyncStateMachine).IsAssignableFrom(stateMachine);
 }

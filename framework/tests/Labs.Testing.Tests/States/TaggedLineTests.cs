@@ -9,8 +9,8 @@ using NUnit.Framework;
 
 namespace Labs.Testing.Tests.States;
 
-/// <summary>Checks in generated code that the line that acted is among those that a report or a picture names, or that none is
-/// named.</summary>
+/// <summary>Checks in generated code that the line that acted is among those that a report, a picture or <c>--field</c> names, or
+/// that none is named.</summary>
 [Category("Thorough")]
 public sealed partial class TaggedLineTests
 {
@@ -28,13 +28,22 @@ public sealed partial class TaggedLineTests
         Assert.That(ClaimsOf(seed).Where(claim => claim.IsWrong).Select(claim => claim.Text), Is.Empty);
 
     [Test]
+    public void After_each_kind_of_wait_a_stored_reply_has_the_line_that_returns_it_and_a_new_one_the_line_that_made_it()
+    {
+        var replies = ClaimsOf(FirstSeed, triesEachWait: true).Where(claim => claim.Kind == "reply").ToList();
+
+        Assert.That(replies, Has.Count.EqualTo(TaggedServer.HandlerCount));
+        Assert.That(replies.Where(claim => claim.IsWrong || claim.Named.Length == 0).Select(claim => claim.Text), Is.Empty);
+    }
+
+    [Test]
     public void The_line_that_acted_is_among_the_named_ones()
     {
-        var claims = Enumerable.Range(FirstSeed, SeedCount).SelectMany(ClaimsOf).ToList();
+        var claims = Enumerable.Range(FirstSeed, SeedCount).SelectMany(seed => ClaimsOf(seed)).ToList();
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(claims.Where(claim => claim.IsWrong).Select(claim => claim.Text), Is.Empty);
-        foreach (string kind in (string[])["change", "reply", "save", "row of a change", "row of a reply", "row of a save"])
+        foreach (string kind in (string[])["change", "reply", "save", "--field", "row of a change", "row of a reply", "row of a save"])
         {
             var ofKind = claims.FindAll(claim => claim.Kind == kind);
             var (absent, wrong) = (ofKind.Count(claim => claim.Named.Length == 0), ofKind.Count(claim => claim.IsWrong));
@@ -45,20 +54,21 @@ public sealed partial class TaggedLineTests
         }
     }
 
-    private static IEnumerable<Claim> ClaimsOf(int seed)
+    private static IEnumerable<Claim> ClaimsOf(int seed, bool triesEachWait = false)
     {
-        var server = new TaggedServer(seed);
+        var server = new TaggedServer(seed, triesEachWait);
         var level = seed % 2 == 0 ? OptimizationLevel.Debug : OptimizationLevel.Release;
         var subject = Subject.Load([Submissions.Compile("Labs.Toy", level, [server.Source])]);
         for (int handler = 0; handler < TaggedServer.HandlerCount; handler++)
         {
-            var result = Run(subject, handler, isAtOneInstant: handler % 2 == 0);
+            var result = Run(subject, handler, isAtOneInstant: handler % 2 == 0, isWaiting: server.Waiting.Contains(handler));
             var picture = CheckedPicture.DataIn(CheckedPicture.HtmlOf(new RunPage("Any", result)));
             var report = FailureReport.Of(FieldLab.Scenario, result) with { TextOf = place => server.TextOf(place.Line) };
             // An ordinary report leaves out a line that an earlier row has named.
             string rows = string.Join('\n', new ReportLayout(report) { IsVerbose = true }.Timeline());
             var events = EventsIn(picture).ToList();
-            foreach (var shown in ChangesIn(picture).Concat(events).Concat(RowsIn(rows, events.Find(one => one.Kind == "save"))))
+            var save = events.Find(one => one.Kind == "save");
+            foreach (var shown in ChangesIn(picture).Concat(events).Concat(RowsIn(rows, save)).Concat(ListedIn(result.Run, handler)))
             {
                 if (Judge(shown, server, handler) is { } claim)
                     yield return claim with { Text = $"seed {seed}, handler {handler}: {claim.Text}" };
@@ -113,6 +123,18 @@ public sealed partial class TaggedLineTests
         where kind is "reply" or "save"
         select new Shown(kind, text, [.. TagsIn(text)], happened.Third == 0 ? [] : [LineIn(picture, happened.Third)]);
 
+    // A handler writes its fields in one step, so all tags in their new values are new.
+    private static IEnumerable<Shown> ListedIn(RunResult run, int handler)
+    {
+        var listing = new FieldListing(run);
+        return
+            from name in listing.Names
+            where name.StartsWith($"_f{handler}x", StringComparison.Ordinal)
+            from change in listing.ChangesOf(name)
+            let lines = ListedLine().Matches(change.Text).Select(place => Number(place.Groups["line"].Value))
+            select new Shown("--field", change.Text, [.. TagsIn(change.Text)], [.. lines]);
+    }
+
     // The lines below a row belong to its first listed change, if it has one.
     private static IEnumerable<Shown> RowsIn(string timeline, Shown? save)
     {
@@ -137,7 +159,7 @@ public sealed partial class TaggedLineTests
     }
 
     // A client has the server store its replies, and then calls the handler, whose answer the test rejects.
-    private static TrialResult Run(Subject subject, int handler, bool isAtOneInstant) => FieldLab.Run(subject, async trial =>
+    private static TrialResult Run(Subject subject, int handler, bool isAtOneInstant, bool isWaiting) => FieldLab.Run(subject, async trial =>
     {
         var world = trial.World;
         var server = world.AddGroup("toy", 1, (node, _) => trial.Subject.Create<IToy>(node))[0];
@@ -153,6 +175,12 @@ public sealed partial class TaggedLineTests
         await world.Tester.Delay(10.Milliseconds());
         if (isAtOneInstant)
             server.Resume();
+        if (isWaiting)
+        {
+            await world.Tester.Delay(10.Milliseconds());
+            _ = CallAsync(clients[1], "ReleaseAsync");
+        }
+
         await call;
         var told = new TraceEvent(world.Now, clients[0].Address, "return", "is told") { Type = "k", Call = began, Operation = get };
         world.NoteOperation(told with { Kind = "conflict", Cause = world.NoteOperation(told) });
@@ -186,6 +214,9 @@ public sealed partial class TaggedLineTests
 
     [GeneratedRegex(@"^ +(?:or )?Subject\.cs:(?<line>\d+)$", RegexOptions.Multiline)]
     private static partial Regex NamedLine();
+
+    [GeneratedRegex(@"Subject\.cs:(?<line>\d+)")]
+    private static partial Regex ListedLine();
 
     [GeneratedRegex(@"^ +(?:_\S+: (?<before>[^;\n]*) -> |adds |removes (?<before>[^;\n]*))(?<after>[^;\n]*)", RegexOptions.Multiline)]
     private static partial Regex FirstChange();

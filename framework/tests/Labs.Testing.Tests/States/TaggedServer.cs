@@ -13,16 +13,21 @@ internal sealed class TaggedServer
     private const int WritesPerFieldMax = 3;
 
     private readonly Random _random;
+    private readonly bool _triesEachWait;
     private readonly List<string> _lines = [];
 
-    public TaggedServer(int seed)
+    /// <param name="triesEachWait">Whether each kind of wait gets a handler with a stored reply, and one with a new reply. Otherwise waits
+    /// and replies are drawn at random.</param>
+    public TaggedServer(int seed, bool triesEachWait = false)
     {
         _random = new Random(seed);
+        _triesEachWait = triesEachWait;
         Add(TaggedShapes.Types);
         Add("public sealed class Toy : IToy\n{");
         Add(TaggedShapes.CommonMembers);
         string[] replyTypes = [.. Enumerable.Range(0, HandlerCount).Select(AddHandler)];
         Add("public Toy(INode node)\n{\n_node = node;\nnode.Handle((Store request) => OnStore(request));");
+        Add("node.Handle((Release request) => OnRelease(request));");
         foreach (var (handler, type) in replyTypes.Index())
             Add(Pick(TaggedShapes.Registrations).Replace("#", $"{handler}").Replace("TYPE", type));
         Add("}\n}");
@@ -38,6 +43,9 @@ internal sealed class TaggedServer
     /// <summary>For each handler that answers with a stored reply, the line that returns it.</summary>
     public Dictionary<int, int> StoredReplyLines { get; } = [];
 
+    /// <summary>The handlers that answer only after the request <c>Release</c>.</summary>
+    public HashSet<int> Waiting { get; } = [];
+
     public string TextOf(int line) => _lines[line - 1];
 
     // Returns the type of the handler's reply.
@@ -47,8 +55,12 @@ internal sealed class TaggedServer
         var kinds = Array.FindAll(TaggedShapes.Fields, kind => handler % 4 != 0 || kind.Declaration.Contains("Dictionary"));
         var writes = Enumerable.Range(0, FieldsPerHandler).SelectMany(field => AddField($"_f{handler}x{field}", Pick(kinds))).ToArray();
         _random.Shuffle(writes);
-        var (type, before, value) = Pick(TaggedShapes.Replies);
-        var (returns, first, last) = Pick(TaggedShapes.Handlers);
+        var waits = TaggedShapes.WaitingHandlers;
+        var (type, before, value) =
+            _triesEachWait ? ("Plain", "", handler < waits.Length ? "_stored" : "Answer()") : Pick(TaggedShapes.Replies);
+        var (returns, first, last) = _triesEachWait ? waits[handler % waits.Length] : Pick([.. TaggedShapes.Handlers, .. waits]);
+        if (waits.Contains((returns, first, last)))
+            Waiting.Add(handler);
         Add($"public Task Step{handler}Async() => _node.Connect(\"toy/0\").CallAsync(new Step{handler}(\"k\"));");
         Add($"private {returns.Replace("$", type)} On{handler}(Step{handler} request)\n{{\n{first}");
         foreach (var (field, statement) in writes)

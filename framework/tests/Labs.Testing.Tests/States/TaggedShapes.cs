@@ -5,7 +5,8 @@ internal static class TaggedShapes
 {
     public const string Types = """
         using System; using System.Collections.Generic; using System.Collections.Immutable; using System.Linq;
-        using System.Runtime.CompilerServices; using System.Threading.Tasks; using Labs.Framework; using Labs.Toy;
+        using System.Runtime.CompilerServices; using System.Threading.Channels; using System.Threading.Tasks;
+        using Labs.Framework; using Labs.Toy;
         public sealed record Pair(int A, int B);
         public sealed record Nest(Pair Inner, int C);
         public sealed record Open { public int A { get; set; } public int B { get; set; } }
@@ -18,6 +19,7 @@ internal static class TaggedShapes
         public sealed record Refused(int Value) : Result;
         public sealed record Filled { public int Value { get; set; } }
         public sealed record Store : IRequest<Plain>;
+        public sealed record Release : IRequest<Plain>;
         """;
 
     /// <summary>For each kind of field <c>f</c>: its declaration, and the statements that write it.</summary>
@@ -101,6 +103,23 @@ internal static class TaggedShapes
         ("async Task<$>", "await _node.Delay(1.Milliseconds());", "return $;"),
     ];
 
+    /// <summary>Forms of handler, as in <see cref="Handlers"/>, that wait for the request <c>Release</c>. That request stores new replies
+    /// just before it ends their wait. In the forms with <c>Later</c>, it also calculates their reply, as a server's loop does.</summary>
+    public static readonly (string Returns, string First, string Last)[] WaitingHandlers =
+    [
+        ("async Task<$>", "using var held = await _lock.EnterAsync();", "return $;"),
+        ("async Task<$>", "using (await _lock.EnterAsync())\n{", "return $; }"),
+        ("async Task<$>", "await _signal.Task;", "return $;"),
+        ("async Task<$>", "await _signal.Task.WaitAsync(1.Seconds(), _node.Clock);", "return $;"),
+        ("async Task<$>", "await Task.WhenAny(_signal.Task, _node.Delay(1.Seconds()));", "return $;"),
+        ("async Task<$>", "await _channel.Reader.ReadAsync();", "return $;"),
+        ("async Task<$>", "await WaitInHelperAsync();", "return $;"),
+        ("async Task<$>", "await _latest.Task;", "return $;"),
+        ("async Task<$>", "", "return await Later<TYPE>(() => $);"),
+        ("async Task<$>", "", "return await Later<TYPE>(() => $).WaitAsync(1.Seconds(), _node.Clock);"),
+        ("Task<$>", "", "return Later<TYPE>(() => $);"),
+    ];
+
     public static readonly string[] Registrations =
     [
         "node.Handle((Step# request) => On#(request));",
@@ -112,6 +131,12 @@ internal static class TaggedShapes
     public const string CommonMembers = """
         private readonly INode _node;
         private readonly Dictionary<string, Plain> _storedByKey = [];
+        private readonly AsyncLock _lock = new();
+        private readonly TaskCompletionSource _signal = new();
+        private readonly TaskCompletionSource<Plain> _latest = new();
+        private readonly Channel<int> _channel = Channel.CreateUnbounded<int>();
+        private readonly List<Action> _queued = [];
+        private Task<IDisposable> _held;
         private Plain _stored;
         private Result _storedResult;
         public string Ask(string question) => question;
@@ -127,8 +152,27 @@ internal static class TaggedShapes
         _stored = new Plain(Tag());
         _storedByKey["k"] = new Plain(Tag());
         _storedResult = new Refused(Tag());
+        _held ??= _lock.EnterAsync();
         return new Plain(1);
         }
+        private Plain OnRelease(Release request)
+        {
+        var reply = OnStore(new Store());
+        _held.Result.Dispose();
+        _channel.Writer.TryWrite(1);
+        _latest.SetResult(reply);
+        _signal.SetResult();
+        _queued.ForEach(work => work());
+        return reply;
+        }
+        private async Task WaitInHelperAsync() => await _signal.Task;
+        private Task<T> Later<T>(Func<T> work)
+        {
+        var done = new TaskCompletionSource<T>();
+        _queued.Add(() => done.SetResult(work()));
+        return done.Task;
+        }
+        public Task ReleaseAsync() => _node.Connect("toy/0").CallAsync(new Release());
         public Task StoreAsync() => _node.Connect("toy/0").CallAsync(new Store());
         """;
 }
