@@ -123,6 +123,10 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether the failure's message refers to this fact. A report then quotes its code, unless it describes a turn.</summary>
     public bool IsCited { get; init; }
 
+    /// <summary>Whether the fact has no event of its own, so that <see cref="Event"/> only gives it a place in the trace.</summary>
+    /// <remarks>By default, this holds for the failure's event, at which the facts about the final state are placed.</remarks>
+    public bool BorrowsEvent { get; init; } = Event.Event == EventKind.Failure;
+
     /// <summary>The row's level of indentation: the number of nested request handlers between the failed operation and this fact.</summary>
     public int Depth { get; init; }
 

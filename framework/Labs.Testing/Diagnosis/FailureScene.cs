@@ -210,8 +210,8 @@ internal sealed class FailureScene
     /// so prefer one that the fact's node has at the same instant.</remarks>
     public (TraceEvent Event, bool IsNearby) PlaceOf(Evidence fact)
     {
-        if (fact.Node.Length == 0 || fact.Event.Node == fact.Node)
-            return (fact.Event, IsNearby: fact.DescribesTurn && fact.Event.At != fact.At);
+        if (fact.Node == (fact.Event.IsAtNode() ? fact.Event.Node : ""))
+            return (fact.Event, IsNearby: fact.BorrowsEvent);
         var sameInstant = Index.Events.Skip(fact.Event.Id - Index.Events[0].Id).TakeWhile(later => later.At == fact.At);
         var own = fact.DescribesTurn ? sameInstant.FirstOrDefault(later => later.Node == fact.Node && later.IsAtNode()) : null;
         return (own ?? fact.Event, IsNearby: true);

@@ -47,6 +47,7 @@ internal static class ClockFinder
             At = TimeSpan.Zero,
             Node = "",
             Source = null,
+            BorrowsEvent = true,
             Origin = EvidenceOrigin.Suite,
         };
     }

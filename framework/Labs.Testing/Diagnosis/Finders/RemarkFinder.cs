@@ -36,6 +36,7 @@ internal static class RemarkFinder
         {
             At = at,
             Node = node,
+            BorrowsEvent = citedEvent is null,
             Source = citedEvent?.Source,
             Caller = citedEvent?.Caller,
             Origin = EvidenceOrigin.Suite,

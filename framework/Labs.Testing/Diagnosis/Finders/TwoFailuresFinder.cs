@@ -14,7 +14,7 @@ internal static class TwoFailuresFinder
         return
         [
             new Evidence($"the first failure: {wrongState}", first) { Origin = EvidenceOrigin.Suite },
-            new Evidence($"the tests find the second failure{rows}", scene.FailureEvent) { Origin = EvidenceOrigin.Suite },
+            new($"the tests find the second failure{rows}", scene.FailureEvent) { Origin = EvidenceOrigin.Suite, BorrowsEvent = false },
         ];
     }
 }

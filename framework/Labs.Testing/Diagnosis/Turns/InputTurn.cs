@@ -9,6 +9,9 @@ namespace Labs.Testing;
 /// <param name="StepIndexes">The turn's changes of fields, as indexes into <see cref="FieldHistory.Steps"/>. Empty if it made none.</param>
 internal sealed record InputTurn(string Node, TimeSpan At, TraceEvent? Input, TraceEvent Event, IReadOnlyList<int> StepIndexes)
 {
+    /// <summary>Whether <see cref="Event"/> is only near the turn, which has neither an input nor an event of its own.</summary>
+    public bool BorrowsEvent { get; init; }
+
     /// <summary>Whether the input is the arrival of a request (<c>Receive</c>) or of a reply (<c>Answer</c>).</summary>
     public bool HandlesMessage => Input?.Event is EventKind.Receive or EventKind.Answer;
 

@@ -44,9 +44,11 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     public InputTurn OfStep(int stepIndex)
     {
         var step = fields.Steps[stepIndex];
-        // A turn without input still needs an event. If the trace has dropped the step's event, use the first event of the trace. The turn
-        // keeps its own node and time, but whatever a report takes from its event, such as a place in the diagram, is then arbitrary.
-        return Create(step.Node, step.At, InputOfStep(step), index.Find(step.Event) ?? index.Events[0]);
+        var placed = index.Find(step.Event);
+        // A change of the node's state is recorded only after the step that made it.
+        bool isOwn = placed is not null && placed.At == step.At && (step.IsOfEvent || placed.Event == EventKind.State);
+        // A turn without input still needs an event. If the trace has dropped the step's event, use the first event of the trace.
+        return Create(step.Node, step.At, InputOfStep(step), placed ?? index.Events[0]) with { BorrowsEvent = !isOwn };
     }
 
     /// <summary>Lists the last turns in which a node changed a field before the given event, the latest first.</summary>

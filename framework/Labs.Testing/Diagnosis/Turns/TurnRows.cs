@@ -42,6 +42,7 @@ internal sealed class TurnRows(FailureScene scene)
         {
             At = turn.At,
             Node = turn.Node,
+            BorrowsEvent = turn.BorrowsEvent,
             Input = turn.Input,
             DescribesTurn = true,
             Changes = changes,
