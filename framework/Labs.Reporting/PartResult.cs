@@ -35,8 +35,8 @@ internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
             string scenarioCount = Tests.Count == 1 ? "1 scenario" : $"{Tests.Count} scenarios";
             // A scenario may tolerate a few failed or inconclusive trials, so it can pass although not all of its trials did.
             if (IsPassed) return Tests.Any(test => test.Passed < test.Trials) ? "passed, within tolerance" : $"{scenarioCount} passed";
-            if (IsUnwritten) return "not written yet";
-            if (FailsOnlyOnUnwrittenCode) return $"{Lost.Count} of {Tests.Count} not written yet";
+            if (IsUnwritten) return TestResult.DescribeUnwritten(Lost);
+            if (FailsOnlyOnUnwrittenCode) return $"{Lost.Count} of {Tests.Count} {TestResult.DescribeUnwritten(Lost)}";
             int failed = Lost.Count(test => test.Failed > 0 || IsConcealed(test));
             if (failed > 0) return $"{failed} of {scenarioCount} failed";
             // No trial has failed. So either too many trials ended without a verdict (they are "inconclusive"), or none was run.

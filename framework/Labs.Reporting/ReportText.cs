@@ -116,7 +116,7 @@ internal sealed class ReportText(StudentReport unredacted)
     {
         if (IsRefused) return "not run";
         if (_report.IsConcealed(test)) return IsPassed(test) ? "passed" : "not passed; the details are hidden";
-        if (test.IsUnwritten) return "not written yet";
+        if (test.IsUnwritten) return TestResult.DescribeUnwritten([test]);
         string trials = test.Trials == 1 ? "1 trial" : $"{test.Trials} trials";
         if (test.Failed == 0 && test.NotChecked == 0) return $"no failure in {trials}";
         string failed = test.Failed == 0 ? "no failure" : $"{test.Failed} failed";

@@ -65,6 +65,9 @@ public sealed record WorldOptions
     /// first.</summary>
     internal IReadOnlyList<Assembly> RecordedAssemblies { get; init; } = [];
 
+    /// <summary>The earlier labs on which the lab under test builds, by the names of their assemblies; null if there are none.</summary>
+    internal IReadOnlyDictionary<string, string>? LowerLabs { get; init; }
+
     /// <summary>The ids of the lab's advisory rules. Breaking such a rule only gives a warning, though the run may still fail for another
     /// reason.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];

@@ -16,7 +16,7 @@ internal static class ResultComparison
         "wallSeconds", "walls", "submission", "replay", "commit", "handedInAt", "courseRelease",
         // These only describe a failure. "atSeconds" is its virtual time, which earlier releases didn't store. The failure's trace hash is
         // compared, and covers that time.
-        "reason", "unwritten", "evidence", "atSeconds",
+        "reason", "unwritten", "missingLab", "evidence", "atSeconds",
         // A shard is one machine's share of the scenarios. Its file is verified by an unsharded grade of just those scenarios.
         "shard", "shardOf", "hiddenPoints", "coverage",
     ];

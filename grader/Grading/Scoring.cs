@@ -103,6 +103,7 @@ internal static class Scoring
             At = AbortedTrials.IsAborted(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
             IsUnwritten = reason.IsUnwritten(),
+            MissingLab = reason.MissingLab,
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
             Replay = replay.ReplayTrial(scenario, result.Seed),
         };

@@ -44,6 +44,9 @@ internal sealed record StoredFailure
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unwritten { get; init; }
 
+    [Description("The earlier lab to which the missing code belongs, if it isn't this lab's. Results before release 1.23.0 lack it.")]
+    public string? MissingLab { get; init; }
+
     [Description("The virtual time of the failure, unless it can differ between two runs. Results before release 1.8.0 lack it.")]
     public decimal? AtSeconds { get; init; }
 
@@ -71,6 +74,7 @@ internal sealed record StoredFailure
         Cause = failure.Cause,
         Place = failure.Place,
         Unwritten = failure.IsUnwritten,
+        MissingLab = failure.MissingLab,
         // RepeatableAt is At, but null if there is no TraceHash, as when the trial was killed. The time of such a trial could differ when
         // it is graded again.
         AtSeconds = failure.RepeatableAt is { } at ? Seconds.Of(at) : null,
@@ -91,6 +95,7 @@ internal sealed record StoredFailure
         Cause = Cause,
         Place = Place,
         IsUnwritten = Unwritten,
+        MissingLab = MissingLab,
         At = AtSeconds is { } at ? Seconds.ToTime(at) : null,
         TraceHash = TraceHash,
         Replay = Replay,

@@ -106,9 +106,19 @@ internal sealed class NodeExceptions(Incarnation owner)
     {
         var topic = error is MessageException ? default : ViolationTopic.MissingMethod;
         // Quoting marks the message as a quotation, which reports never reword. MissingMethod lets them say that code is not written yet.
-        var violation = Violation.Quoting(introduction: "", ExceptionText.Message(error)) with { Topic = topic };
+        var violation = Violation.Quoting(introduction: "", ExceptionText.Message(error)) with
+        {
+            Topic = topic,
+            MissingLab = LowerLabOf(error),
+        };
         Kernel.Judge.Fail(FailureKind.Exception, violation, $"{Address}: {ExceptionText.WithStackTrace(error)}");
     }
+
+    // Source names the assembly that has thrown or, for a missing handler, the assembly that declares the request. A derived exception
+    // could run the submission's code in that property.
+    private string? LowerLabOf(Exception error) => error.GetType() == typeof(NotImplementedException) && error.Source is { } assembly
+        ? Kernel.Options.LowerLabs?.GetValueOrDefault(assembly)
+        : null;
 
     private Violation Describe(Exception error, string from)
     {

@@ -35,6 +35,10 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <remarks>Reports may reword the rest of the text, but never this part.</remarks>
     public string? Thrown { get; init; }
 
+    /// <summary>If the unwritten code belongs to an earlier lab on which the tested lab builds, the name of that earlier lab; otherwise
+    /// <see langword="null"/>.</summary>
+    public string? MissingLab { get; init; }
+
     /// <summary>Parses a reason that exists only as text, because it comes from a stored file or from a check that writes its own
     /// link.</summary>
     /// <remarks>It recovers only the text, the link, the cause and the topics for unwritten code. The other properties stay null.</remarks>

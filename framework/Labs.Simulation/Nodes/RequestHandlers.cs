@@ -139,7 +139,10 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     // NotImplementedException makes the report say that the code hasn't been written yet, instead of presenting a bug.
     private void ReportMissingHandler(MessageType type) => owner.Exceptions.FailRun(
-        new NotImplementedException($"{owner.Node.Address} has no handler for {type.Name}; register one in the constructor with {type.HandleMethod}."),
+        new NotImplementedException($"{owner.Node.Address} has no handler for {type.Name}; register one in the constructor with {type.HandleMethod}.")
+        {
+            Source = type.Request.Assembly.GetName().Name,
+        },
         "its handlers");
 
     private void ReportException(Envelope request, Exception error) =>

@@ -33,7 +33,7 @@ public abstract class DebugEntryAttribute : Attribute
                 throw new LabException($"The last trial shown doesn't belong to these tests; run {location.LabsCommand("watch", loadedSuite.Lab.Name)} first.");
             // Without a seed, the session runs the saved trial. It returns null if that trial passes.
             var report = new DebugSession(location, loadedSuite.Lab.Name, Of(suite), output)
-                .Run(scenario, location.LoadSubmission(weave: false), seed: null);
+                .Run(scenario, location.LoadSubmission(loadedSuite.Lab, weave: false), seed: null);
             output.WriteLine(report?.ToString() ?? "The trial passes.");
             return report is null ? 0 : 1;
         }

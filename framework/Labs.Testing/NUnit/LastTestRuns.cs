@@ -23,23 +23,35 @@ internal sealed partial class LastTestRuns(string root, string lab)
     /// <summary>Merges the results of a run into the files of the parts in which it ran a scenario.</summary>
     /// <param name="sources">Hashes of the student's code and of the lab's tests, as they were in this run.</param>
     /// <param name="scenarios">All scenarios of the lab, including those that didn't run.</param>
+    /// <param name="missingLabs">The earlier lab whose unwritten code a scenario needs, if it needs any.</param>
     /// <param name="isSeedChosen">Whether the student set a base seed, instead of using the lab's default.</param>
     public void Save(
-        TestedSources sources, IReadOnlyList<Scenario> scenarios, IReadOnlyDictionary<Scenario, TestOutcome> outcomes, bool isSeedChosen)
+        TestedSources sources,
+        IReadOnlyList<Scenario> scenarios,
+        IReadOnlyDictionary<Scenario, TestOutcome> outcomes,
+        IReadOnlyDictionary<Scenario, string?> missingLabs,
+        bool isSeedChosen)
     {
         string[] requiredParts = [.. scenarios.Where(scenario => scenario.Points > 0).Select(scenario => scenario.Part).Distinct()];
         foreach (var part in outcomes.Where(pair => pair.Value != TestOutcome.NotRun).GroupBy(pair => pair.Key.Part))
         {
-            var earlier = Find(part.Key);
-            var known = earlier is not null && sources.AreSameAs(earlier.Sources) ? earlier.Outcomes : [];
+            var earlier = Find(part.Key) is { } found && sources.AreSameAs(found.Sources) ? found : null;
+            var (known, knownLabs) = (earlier?.Outcomes ?? [], earlier?.MissingLabs ?? []);
             foreach (var (scenario, outcome) in part)
             {
                 // A scenario without a stored outcome gets the enum's default value, which must be NotRun.
-                if (!IsWeakerEvidence(outcome, known.GetValueOrDefault(scenario.Name), isSeedChosen))
-                    known[scenario.Name] = outcome;
+                if (IsWeakerEvidence(outcome, known.GetValueOrDefault(scenario.Name), isSeedChosen))
+                    continue;
+                known[scenario.Name] = outcome;
+                knownLabs.Remove(scenario.Name);
+                if (missingLabs.GetValueOrDefault(scenario) is { } missing)
+                    knownLabs[scenario.Name] = missing;
             }
 
-            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, requiredParts);
+            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, requiredParts)
+            {
+                MissingLabs = knownLabs.Count == 0 ? null : knownLabs,
+            };
             IgnoreFileErrors(() => AtomicFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
         }
     }
@@ -98,6 +110,10 @@ internal sealed partial class LastTestRuns(string root, string lab)
 internal sealed record LastTestRun(
     string Schema, TestedSources Sources, int Scenarios, Dictionary<string, TestOutcome> Outcomes, IReadOnlyList<string> RequiredParts)
 {
+    /// <summary>By the name of an unwritten scenario, the earlier lab to which its missing code belongs; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? MissingLabs { get; init; }
+
     /// <summary>Whether a scenario was run, and has not passed.</summary>
     public bool HasFailed(string scenario) => Outcomes.GetValueOrDefault(scenario) is TestOutcome.Failed or TestOutcome.Unwritten;
 }

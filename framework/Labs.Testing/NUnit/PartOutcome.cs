@@ -8,6 +8,9 @@ namespace Labs.Testing;
 /// all.</param>
 internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<TestOutcome> Outcomes)
 {
+    /// <summary>For each of the unwritten scenarios whose missing code belongs to an earlier lab, the name of that lab.</summary>
+    public IReadOnlyList<string> MissingLabs { get; init; } = [];
+
     public bool HasRun => Run > 0;
 
     /// <summary>Whether all scenarios were run, and have passed.</summary>
@@ -30,17 +33,24 @@ internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<Tes
         if (!HasRun)
             return "not run";
         if (Count(TestOutcome.Unwritten) == Run)
-            return "not written yet";
+            return DescribeUnwritten(MissingLabs.Count == Run ? MissingLabs : []);
 
         (int Count, string Words)[] counts =
         [
             (Passed, "passed"),
             (Count(TestOutcome.Failed), "failed"),
-            (Count(TestOutcome.Unwritten), "not written yet"),
+            (Count(TestOutcome.Unwritten) - MissingLabs.Count, DescribeUnwritten([])),
+            (MissingLabs.Count, DescribeUnwritten(MissingLabs)),
             (Scenarios - Run, "not run"),
         ];
         return string.Join(", ", counts.Where(some => some.Count > 0).Select(some => $"{some.Count} {some.Words}"));
     }
+
+    /// <summary>Says why scenarios lack code: because of the given earlier labs or, if there are none, because of their own lab.</summary>
+    public static string DescribeUnwritten(IEnumerable<string?> missingLabs) =>
+        missingLabs.OfType<string>().Distinct().Order(StringComparer.Ordinal).ToList() is [_, ..] labs
+            ? $"blocked by unfinished {string.Join(" and ", labs)}"
+            : "not written yet";
 
     private int Count(TestOutcome wanted) => Outcomes.Count(outcome => outcome == wanted);
 }

@@ -51,9 +51,13 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// <param name="weave">Whether to instrument its code, to observe it and to stop endless loops. A debugger needs the original
     /// code.</param>
     /// <exception cref="SubjectException">The submission does not exist, or can't be loaded.</exception>
-    public Subject LoadSubmission(bool weave) =>
+    public Subject LoadSubmission(Lab lab, bool weave)
+    {
+        // The build lists the earlier labs' assemblies in the order of lab.json.
+        var below = Below.Select((path, i) => ReadAssembly(path) with { Lab = lab.BuildsOn.Except(Models).ElementAtOrDefault(i) });
         // Testing.Subject is the class of a loaded submission, whereas the property Subject is a path.
-        Testing.Subject.Load([.. Below.Prepend(Subject).Select(ReadAssembly)], weave).WithModels(Models);
+        return Testing.Subject.Load([ReadAssembly(Subject), .. below], weave).WithModels(Models);
+    }
 
     /// <summary>Returns the time at which the submission was built, in UTC.</summary>
     public DateTime BuiltAt() => Below.Prepend(Subject).Max(File.GetLastWriteTimeUtc);

@@ -58,6 +58,9 @@ internal sealed class SuiteSession
 
     private readonly Dictionary<Scenario, TestOutcome> _outcomes = [];
 
+    // For an unwritten scenario, the earlier lab to which the missing code belongs; null if it is the tested lab's.
+    private readonly Dictionary<Scenario, string?> _missingLabs = [];
+
     // Findings that are worth a warning, but don't fail a trial.
     private readonly List<Advice> _advice = [];
 
@@ -75,7 +78,7 @@ internal sealed class SuiteSession
         _settings.CheckPart(_suite);
         _location = tested.Place;
         PrintHeading();
-        _subject = _location.LoadSubmission(weave: !isDebugging);
+        _subject = _location.LoadSubmission(_suite.Lab, weave: !isDebugging);
         _rememberedSeeds = _location.Root is null ? null : new RememberedSeeds(_location.Root);
         _debug = isDebugging ? new DebugSession(_location, _suite.Lab.Name, entry, TestRunOutput.Writer) : null;
         _replay = new LimitedReplay(_subject, _settings.TimeLimit);
@@ -117,11 +120,13 @@ internal sealed class SuiteSession
         catch (SubjectException missing) when (scenario is { Points: 0, IsMine: false } && missing.IsUnwritten)
         {
             // The submission lacks a class, but the scenario is optional.
+            _missingLabs[scenario] = missing.MissingLab;
             _outcomes[scenario] = SkipOptionalPart(scenario, test);
         }
         catch (SubjectException error)
         {
             _failures.Add(scenario, error, test);
+            _missingLabs[scenario] = error.MissingLab;
             _outcomes[scenario] = error.IsUnwritten ? TestOutcome.Unwritten : TestOutcome.Failed;
         }
     }
@@ -138,8 +143,8 @@ internal sealed class SuiteSession
     private void End()
     {
         if (_sources is not null)
-            _lastRuns?.Save(_sources, _suite.Scenarios, _outcomes, isSeedChosen: _settings.Seed is not null);
-        var lines = _summary.Lines(_outcomes, _failures, _advice);
+            _lastRuns?.Save(_sources, _suite.Scenarios, _outcomes, _missingLabs, isSeedChosen: _settings.Seed is not null);
+        var lines = _summary.Lines(_outcomes, _missingLabs, _failures, _advice);
         if (_isHeapExhausted)
             lines = lines.Append(HeapExhaustedMessage);
         // After a failure, WriteLast prints the summary as a warning, because the terminal logger of `dotnet test` shows only errors and
@@ -201,6 +206,7 @@ internal sealed class SuiteSession
         }
 
         var failed = new FailedTest(scenario, results, seeds.Count);
+        _missingLabs[scenario] = failed.Shown.Run.Failure?.Violation.MissingLab;
         // Skip an optional scenario if the trial picked for the report (Shown) failed only for lack of code.
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return SkipOptionalPart(scenario, test);
@@ -252,9 +258,10 @@ internal sealed class SuiteSession
         return TestOutcome.NotRun;
     }
 
-    private static TestOutcome SkipOptionalPart(Scenario scenario, TestResult test)
+    private TestOutcome SkipOptionalPart(Scenario scenario, TestResult test)
     {
-        test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and not written yet.");
+        string why = PartOutcome.DescribeUnwritten([_missingLabs[scenario]]);
+        test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and {why}.");
         return TestOutcome.Unwritten;
     }
 

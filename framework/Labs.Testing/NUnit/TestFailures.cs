@@ -49,12 +49,9 @@ internal sealed class TestFailures(ReportDestination place, LimitedReplay replay
     /// unusable.</summary>
     public void Add(Scenario scenario, SubjectException error, TestResult test)
     {
-        var violation = new Violation(error.Message);
-        if (error.IsUnwritten)
-            violation = violation with { Topic = ViolationTopic.MissingClass };
         // A report is made from a trial's result. No trial has run, so make up a result.
-        var report =
-            FailureReport.Of(scenario, TrialResult.WithoutRun(seed: 0, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero)));
+        var failure = Failure.Of(FailureKind.Exception, error.Violation, TimeSpan.Zero);
+        var report = FailureReport.Of(scenario, TrialResult.WithoutRun(seed: 0, failure));
         if (IsFirstToFix(report))
             First = report;
         _allFailures.Add(report);

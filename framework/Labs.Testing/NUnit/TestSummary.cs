@@ -27,15 +27,23 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
 
     /// <summary>Returns the summary's lines, wrapped if the logger needs that.</summary>
     /// <param name="outcomes">The outcomes of the scenarios that NUnit was asked to run.</param>
+    /// <param name="missingLabs">The earlier lab whose unwritten code a scenario needs, if it needs any.</param>
     /// <param name="advice">Findings that are worth a warning, but didn't fail a trial.</param>
-    public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
+    public IEnumerable<string> Lines(
+        IReadOnlyDictionary<Scenario, TestOutcome> outcomes,
+        IReadOnlyDictionary<Scenario, string?> missingLabs,
+        TestFailures failures,
+        List<Advice> advice)
     {
         List<ReportLine> lines = [.. AdviceLines(advice, failures)];
         if (failures.DescribeOthers() is [_, ..] others)
             lines.AddRange([Sentence("For later:"), .. others, Blank]);
 
         var parts = outcomes.GroupBy(pair => pair.Key.Part, pair => pair.Value)
-            .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part]))
+            .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part])
+            {
+                MissingLabs = [.. missingLabs.Where(pair => pair.Key.Part == part.Key).Select(pair => pair.Value).OfType<string>()],
+            })
             .OrderBy(part => part.Name, StringComparer.Ordinal)
             .ToList();
         lines.Add(Sentence(areStudentTests ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
@@ -76,8 +84,13 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
             yield return Detail($"{place.PathFor(code.File)}:{code.Line}");
         if (first.IsUnwritten)
         {
-            yield return Sentence("Write this code, and then run:");
+            string? lab = first.Violation.MissingLab;
+            yield return Sentence(lab is null ? "Write this code, and then run:" : $"Write this code of the lab {lab}, and then run:");
             yield return Command(_commands.ForPart(first.Part));
+            if (lab is null || !suite.Lab.Models.Contains(lab))
+                yield break;
+            yield return Sentence($"Or go on without it, on the model of {lab}:");
+            yield return Command((_commands with { Models = [.. _commands.Models, lab] }).ForPart(first.Part));
             yield break;
         }
 

@@ -49,7 +49,7 @@ internal static class TestTree
         // With a filter, NUnit may have found only some tests.
         Scenario[] found = [.. suite.Scenarios.Where(scenario => tests.ContainsKey(scenario.Name))];
         PutInOrder(found.Select(scenario => tests[scenario.Name]));
-        foreach (var part in ScenariosOfUnwrittenParts(found, tested).GroupBy(scenario => scenario.Part))
+        foreach (var part in ScenariosOfUnwrittenParts(found, suite.Lab, tested).GroupBy(scenario => scenario.Part))
             CollapseToOneTest(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
         // Add the plans last, so that they are neither reordered nor collapsed.
         AddIfAny(root, typeof(Plans).FullName!, suite.Scenarios.Where(scenario => scenario.Plan is not null));
@@ -126,11 +126,11 @@ internal static class TestTree
     }
 
     // An optional part of a lab may have its own interface (Scenario.Needs). The part is unwritten if the submission doesn't implement it.
-    private static IEnumerable<Scenario> ScenariosOfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
+    private static IEnumerable<Scenario> ScenariosOfUnwrittenParts(Scenario[] scenarios, Lab lab, TestedSuite tested)
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))
             return [];
-        var subject = tested.Place.LoadSubmission(weave: false);
+        var subject = tested.Place.LoadSubmission(lab, weave: false);
         return scenarios.Where(scenario => OptionalPart.IsMissing(scenario, subject));
     }
 

@@ -45,6 +45,9 @@ public sealed class Subject
     /// <summary>The assemblies that the student has written, without the reference solutions of lower labs.</summary>
     internal IReadOnlyList<Assembly> OwnAssemblies { get; private init; } = [];
 
+    /// <summary>The lower labs, by the names of their solutions' and their contracts' assemblies.</summary>
+    internal Dictionary<string, string> LowerLabs { get; private init; } = [];
+
     /// <summary>The source of proxies for a submission that runs as real processes; null in the simulation.</summary>
     internal IStandIns? StandIns { get; }
 
@@ -59,7 +62,14 @@ public sealed class Subject
         // Each submission gets its own load context, which also does any weaving that is still needed.
         var assemblies = new SubjectLoadContext(images, weave).LoadAll();
         // IsReference marks a lower lab's reference solution. It has nothing to do with assembly references.
-        return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
+        var subject = new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
+        foreach (var (assembly, image) in assemblies.Zip(images).Skip(1))
+        {
+            if (image.Lab is { } lab && assembly.GetName().Name is { } name)
+                subject.LowerLabs[name] = subject.LowerLabs[$"{name}.Api"] = lab;
+        }
+
+        return subject;
     }
 
     /// <summary>Weaves a submission in advance, so that the processes that load it don't each have to.</summary>
@@ -92,7 +102,8 @@ public sealed class Subject
     }
 
     /// <summary>Returns a submission with the same loaded assemblies, but with <see cref="Models"/> set to the given labs.</summary>
-    public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs, OwnAssemblies = OwnAssemblies };
+    public Subject WithModels(IReadOnlyList<string> labs) =>
+        new(_assemblies) { Models = labs, OwnAssemblies = OwnAssemblies, LowerLabs = LowerLabs };
 
     /// <summary>Whether any class of the submission implements a contract, even an internal or abstract class. Always true if the
     /// submission runs as real processes.</summary>
@@ -109,8 +120,7 @@ public sealed class Subject
         if (StandIns is not null)
             return (TContract)StandIns.Create(typeof(TContract), arguments);
         // The class is cached, because finding it takes longer than creating an object.
-        var implementation =
-            _classesByContract.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
+        var implementation = _classesByContract.GetOrAdd(typeof(TContract), static (contract, self) => self.FindClass(contract), this);
         var constructor = SubjectClass.FindConstructor(implementation, typeof(TContract), arguments);
         // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network. The copy
         // is shallow, so the caller must not put shared mutable objects into the array.
@@ -127,6 +137,9 @@ public sealed class Subject
 
         return (TContract)created;
     }
+
+    private Type FindClass(Type contract) =>
+        SubjectClass.Find(_assemblies, contract, LowerLabs.GetValueOrDefault(contract.Assembly.GetName().Name ?? ""));
 }
 
 /// <summary>Creates proxies that stand in for the student's objects, and forward a scenario's calls to code outside the

@@ -17,8 +17,9 @@ internal static class SubjectClass
                 $"write `public {found.Name}({Signature(contract, arguments)})`.");
 
     /// <summary>Returns the only public, concrete, non-generic class that implements a contract.</summary>
+    /// <param name="lowerLab">The lab of the contract, unless that is the tested lab.</param>
     /// <exception cref="SubjectException">There is no such class, or more than one.</exception>
-    public static Type Find(Assembly[] assemblies, Type contract)
+    public static Type Find(Assembly[] assemblies, Type contract, string? lowerLab)
     {
         var implementing = Implementing(assemblies, contract);
         var usable = implementing.FindAll(type => type is { IsVisible: true, IsAbstract: false, ContainsGenericParameters: false });
@@ -34,7 +35,7 @@ internal static class SubjectClass
         }
 
         if (implementing.Count == 0)
-            throw new SubjectException($"No public class implements {contract.Name}; {fix}", isUnwritten: true);
+            throw new SubjectException($"No public class implements {contract.Name}; {fix}", isUnwritten: true) { MissingLab = lowerLab };
         string why = implementing[0] switch
         {
             { IsAbstract: true } => "abstract",

@@ -13,6 +13,9 @@ public sealed record SubmissionAssembly(byte[] Assembly, byte[]? Symbols = null)
     /// never show the fields of such an assembly.</summary>
     public bool IsReference { get; init; }
 
+    /// <summary>The lab that the code solves; null if it is unknown. Reports name it if an earlier lab's code is not written yet.</summary>
+    public string? Lab { get; init; }
+
     /// <summary>A copy that the JIT compiler doesn't optimize, which is slower but has exact stack traces; null if none was made.</summary>
     public SubmissionAssembly? Unoptimized { get; init; }
 }

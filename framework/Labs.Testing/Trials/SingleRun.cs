@@ -78,7 +78,10 @@ internal sealed class SingleRun
         catch (SubjectException missing)
         {
             // IsUnwritten makes reports say "not written yet".
-            throw new SubjectException($"{missing.Message} Part {_scenario.Part} needs it.", missing.IsUnwritten);
+            throw new SubjectException($"{missing.Message} Part {_scenario.Part} needs it.", missing.IsUnwritten)
+            {
+                MissingLab = missing.MissingLab,
+            };
         }
         catch (SuiteException broken)
         {
@@ -139,6 +142,7 @@ internal sealed class SingleRun
             Seed = seed,
             KeepTrace = options.KeepTrace,
             RecordedAssemblies = recordsFields ? submission.OwnAssemblies : [],
+            LowerLabs = submission.LowerLabs,
             // Turns on extra checks that read ("probe") the servers' state, to find the cause of a failure. They don't change the verdict.
             Explains = options.IsProbed,
             // Restricts which of the seed's faults may happen.

@@ -67,8 +67,9 @@ internal static class StatusNotes
         _ => ("", ""),
     };
 
-    // Whether the scenario fails only because code is missing, as when a method still throws NotImplementedException.
-    private static bool IsUnwritten(TestResult test) => test.Failures.Count > 0 && test.Failures.All(failure => failure.IsUnwritten);
+    // Whether the scenario fails only because this lab's code is missing, as when a method still throws NotImplementedException.
+    private static bool IsUnwritten(TestResult test) =>
+        test.Failures.Count > 0 && test.Failures.All(failure => failure is { IsUnwritten: true, MissingLab: null });
 
     // Takes the first failure of each scenario, and keeps one per underlying bug. Every scenario must have a failure.
     private static TrialFailure[] DistinctCauses(LabResult result) =>

@@ -39,6 +39,7 @@ internal static class FailureCause
             Cause = failure.Cause is { } cause ? new Violation(cause.Text, cause.See, cause.Rule) : null,
             // A result file doesn't store the topic, so only a fresh result has one.
             Topic = Enum.TryParse(failure.Topic, out ViolationTopic topic) ? topic : ViolationTopic.Other,
+            MissingLab = failure.MissingLab,
         };
 
     /// <summary>Whether the failure is the suite's verdict on a run, as opposed to something like an exception or a hang in the student's

@@ -30,7 +30,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
             .. from row in rows
                let head = $"  {row.Name}  {row.Title.PadRight(rows.Max(other => other.Title.Length))}"
                let points = row.Points.PadLeft(rows.Max(other => other.Points.Length))
-               select new Markup($"{Markup.Escape(head)}  {points}  [{Color(row.Tests)}]{row.Outcome}[/]\n"),
+               select new Markup($"{Markup.Escape(head)}  {points}  [{Color(row.Tests)}]{Markup.Escape(row.Outcome)}[/]\n"),
         ];
 
         static string Truncate(string title) => title.Length <= TitleLengthMax ? title : $"{title[..(TitleLengthMax - 3)]}...";

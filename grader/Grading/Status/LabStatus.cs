@@ -60,6 +60,19 @@ internal sealed class LabStatus
         }
 
         yield return $"  next: {NextInDotnetTest() ?? NextAfterFailure() ?? NextWithoutFailure()}";
+        if (WayAroundMissingLabs() is { } way) yield return way;
+    }
+
+    // If a part is blocked by an unfinished earlier lab that has a model, suggests going on with that model. Otherwise returns null.
+    private string? WayAroundMissingLabs()
+    {
+        var blocked = Array.Find(_parts, status => _lab.Models.Intersect(status.MissingLabs).Any());
+        if (blocked is null) return null;
+        string[] missing = [.. _lab.Models.Where(blocked.MissingLabs.Contains)];
+        string command = blocked.Tested is { } tested
+            ? new TestCommandLine(_lab, [.. tested.Models, .. missing]).ForPart(blocked.Part.Name)
+            : $"{CommandsWithModels([.. blocked.Models, .. missing]).Watch()} --part {blocked.Part.Name}";
+        return $"  or, on the model of {string.Join(" and ", missing)}: {command}";
     }
 
     // Ungraded parts must not look like lost points. So a partly graded lab gets its score out of the graded parts' points only.

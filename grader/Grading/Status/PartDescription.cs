@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
@@ -35,7 +36,7 @@ internal sealed class PartDescription(Staleness staleness)
             WatchOutcome.AllTrials when watched.Points == 0 => "optional, all scenarios passed in watch",
             WatchOutcome.AllTrials => $"{watched.Points} of {watched.Points}, all scenarios passed in watch",
             WatchOutcome.OneTrial => "one trial of each scenario passed in watch",
-            WatchOutcome.Unwritten => "not written yet in watch",
+            WatchOutcome.Unwritten => PlainText.Line($"{PartOutcome.DescribeUnwritten([watched.MissingLab])} in watch"),
             _ => $"'{PlainText.Line(watched.Scenario.Replace('_', ' '))}' failed in watch",
         };
         return staleness.ReasonFor(watched) is { } reason ? $"{found}, {reason}" : found;
@@ -51,7 +52,7 @@ internal sealed class PartDescription(Staleness staleness)
     // Returns null if the points say it all.
     private static string? RemarkOnScenarios(LabResult grade)
     {
-        if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";
+        if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return TestResult.DescribeUnwritten(grade.Tests);
         // NeedsWork is true for a scenario that has not passed, unless it is both optional and unwritten.
         int failed = grade.Tests.Count(test => test.NeedsWork);
         if (failed > 0) return $"{failed} of {grade.Tests.Count} scenarios failed";

@@ -50,6 +50,15 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// <remarks>The list comes from <see cref="Watched"/>, or else from <see cref="Grade"/>, or else is the course's default.</remarks>
     public string[] Models => Staleness.ExistingModels(Watched?.Models ?? Grade?.Models);
 
+    /// <summary>The earlier labs whose unwritten code the latest result needs; empty if that result is stale.</summary>
+    public IEnumerable<string?> MissingLabs => this switch
+    {
+        { Tested: { } tested } => tested.Change is null ? tested.Outcome.MissingLabs : [],
+        { Watched: { } watched } => Staleness.IsStale(watched) ? [] : [watched.MissingLab],
+        { Grade: { } grade } when !Staleness.IsStale(grade) => grade.Tests.SelectMany(test => test.Failures).Select(one => one.MissingLab),
+        _ => [],
+    };
+
     /// <summary>Reads the part's stored results, and merges them without running any test.</summary>
     public static PartStatus Read(LabCatalog catalog, Lab lab, LabPart part, Staleness staleness)
     {

@@ -1,4 +1,5 @@
 using Labs.Grader.Submissions;
+using Labs.Reporting;
 using Labs.Testing;
 
 namespace Labs.Grader.Grading;
@@ -26,7 +27,10 @@ internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? 
         if (new LastTestRuns(catalog.Root, lab.Name).Find(part) is not { } run) return null;
         // An update of the lab may have removed a model since the run.
         string[] models = [.. lab.Models.Intersect(run.Sources.Models)];
-        var outcome = new PartOutcome(part, run.Scenarios, [.. run.Outcomes.Values]);
+        var outcome = new PartOutcome(part, run.Scenarios, [.. run.Outcomes.Values])
+        {
+            MissingLabs = run.MissingLabs is { } labs ? [.. labs.Values.Select(name => PlainText.Line(name))] : [],
+        };
         return new TestedPart(outcome, models, ChangeBetween(run.Sources, TestedSources.Read(catalog.Root, lab, models)))
         {
             RequiredParts = run.RequiredParts,

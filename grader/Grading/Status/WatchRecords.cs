@@ -24,7 +24,7 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
     public IReadOnlyList<string>? Models { get; init; }
 
     /// <summary>Stores the latest result of a part. <see cref="WatchRecord"/> describes the parameters.</summary>
-    public void Store(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0)
+    public void Store(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0, string? missingLab = null)
     {
         var previous = Find(part);
         // A pass of one trial must not replace a record of the same sources, which may be a pass of all trials or a rare failure.
@@ -33,7 +33,7 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
         // delete it only if the sources or the lab have changed since (Change is not null).
         if (outcome != WatchOutcome.OneTrial || TestedPart.Find(catalog, catalog.LabOf(lab), part) is { Change: not null })
             new Testing.LastTestRuns(catalog.Root, lab).Forget(part);
-        var record = new WatchRecord(Schema, Release, sourceHash, outcome, scenario, points, Models);
+        var record = new WatchRecord(Schema, Release, sourceHash, outcome, scenario, points, Models, missingLab);
         IgnoreFileErrors(() =>
         {
             OutputFile.CreateFolder(Path.GetDirectoryName(PathOf(part))!);
@@ -110,6 +110,7 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
 /// <param name="Scenario">The scenario that failed; empty if none did.</param>
 /// <param name="Points">The part's points if all trials have passed; otherwise 0.</param>
 /// <param name="Models">The earlier labs that were replaced by models; null for the course's default.</param>
+/// <param name="MissingLab">The earlier lab to which the unwritten code belongs; null if there is none.</param>
 internal sealed record WatchRecord(
     string Schema,
     string Release,
@@ -117,7 +118,8 @@ internal sealed record WatchRecord(
     WatchOutcome Outcome,
     string Scenario,
     int Points,
-    IReadOnlyList<string>? Models = null);
+    IReadOnlyList<string>? Models = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? MissingLab = null);
 
 /// <summary>The results that <c>watch</c> can find in a part.</summary>
 internal enum WatchOutcome

@@ -133,13 +133,13 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         Show([$"One trial of each {ScenarioNoun} passes. Now all trials of a grade are run ..."], lastLine: "");
 
     /// <summary>Shows that all scenarios passed.</summary>
-    /// <param name="leftOut">The optional parts that are not written yet.</param>
+    /// <param name="leftOut">The optional parts that lack code, each with the earlier lab to which that code belongs, if any.</param>
     /// <param name="notChecked">The number of trials that neither passed nor failed, for example because a limit stopped them.</param>
-    public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked, string gradeCommand) => Show(
+    public void ShowAllPassed(IReadOnlyDictionary<string, string?> leftOut, int notChecked, string gradeCommand) => Show(
         [
             $"Each {ScenarioNoun} passes, with as many trials as in a grade."
                 + (notChecked == 0 ? "" : $" Trials not checked: {notChecked:N0}."),
-            .. leftOut.Select(part => $"Part {part} is optional, and not written yet."),
+            .. leftOut.Select(part => $"Part {part.Key} is optional, and {PartOutcome.DescribeUnwritten([part.Value])}."),
             $"  next     {gradeCommand}",
         ],
         NextStep);

@@ -33,8 +33,9 @@ internal sealed class WatchSession : IDisposable
     // A lab's scenarios are grouped into parts: "A", "B" and so on. This remembers, across rounds, which parts have passed.
     private readonly PassedParts _passedParts = new();
 
-    // The parts in which this round has ignored a scenario, because it gives no points and its code is unwritten.
-    private readonly SortedSet<string> _leftOutParts = [];
+    // The parts in which this round has ignored a scenario, because it gives no points and its code is unwritten. Each has the
+    // earlier lab to which that code belongs, if any.
+    private readonly SortedDictionary<string, string?> _leftOutParts = [];
 
     private readonly BuiltSuite _suite;
     private readonly SubmissionChoice _choice;
@@ -71,7 +72,7 @@ internal sealed class WatchSession : IDisposable
             // run there, and its part is noted instead. But a student who watches only such extra work is about to write it, and wants to
             // see the failure.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
-            LeftOut = scenario => _leftOutParts.Add(scenario.Part),
+            LeftOut = (scenario, result) => _leftOutParts[scenario.Part] = result.Run.Failure?.Violation.MissingLab,
         };
         // Likewise, ignore an own test that needs unwritten code, unless the student is working on the own tests.
         _ownTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
@@ -165,7 +166,7 @@ internal sealed class WatchSession : IDisposable
 
         // An optional part asks the submission to implement an extra interface (Needs). Skip its scenarios if the quick run has found the
         // part unwritten. A scenario without such an interface always runs, even if it gives no points.
-        Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
+        Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.ContainsKey(scenario.Part))];
         var full = RunAndRecord(submission, written, isQuick: false, cancel);
         if (full is Failed rareFailure) ShowFailure(submission, rareFailure, cancel);
         // The final screen admits what the pass doesn't cover: unwritten parts, and trials that ended without a verdict (NotChecked).
@@ -269,7 +270,7 @@ internal sealed class WatchSession : IDisposable
         if (_files.HasChanges) return;
         // The scenarios ran in order, so those before the failure have passed.
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario)
-            .Where(scenario => !_leftOutParts.Contains(scenario.Part))
+            .Where(scenario => !_leftOutParts.ContainsKey(scenario.Part))
             .ToHashSet();
         // Clear the stored failure of each scenario that now passes. The loop below would overwrite it only if the whole part has passed,
         // which never happens while the student watches just some of the part's scenarios.
@@ -286,7 +287,8 @@ internal sealed class WatchSession : IDisposable
         if (failure is var (failed, result))
         {
             var watchOutcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Records?.Store(failed.Part, submission.SourceHash, watchOutcome, scenario: failed.Name);
+            string? missingLab = result.Run.Failure?.Violation.MissingLab;
+            Records?.Store(failed.Part, submission.SourceHash, watchOutcome, scenario: failed.Name, missingLab: missingLab);
             _passedParts.Remove(failed.Part);
         }
 

@@ -25,7 +25,7 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
     public required Func<Scenario, TrialResult, bool> IsLeftOut { get; init; }
 
     /// <summary>Called for each trial that is ignored because of <see cref="IsLeftOut"/>.</summary>
-    public Action<Scenario>? LeftOut { get; init; }
+    public Action<Scenario, TrialResult>? LeftOut { get; init; }
 
     /// <summary>Returns the scenario that failed last, if it is among the given scenarios; otherwise null.</summary>
     public Scenario? LastAmong(IEnumerable<Scenario> scenarios) =>
@@ -70,7 +70,7 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
                     return (scenario, result);
                 }
 
-                LeftOut?.Invoke(scenario);
+                LeftOut?.Invoke(scenario, result);
             }
 
             if (index + 1 < trials.Count) progress.Show(done: index + 1, trials[index + 1].Scenario);

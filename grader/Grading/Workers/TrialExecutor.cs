@@ -97,12 +97,8 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
     }
 
     // The submission lacks something that the scenario needs, such as a class. That is an ordinary failure, so other scenarios still run.
-    private static TrialResult FailAsIncomplete(ulong seed, SubjectException error)
-    {
-        // IsUnwritten means that no class implements the required interface. With MissingClass, reports then say "not written yet".
-        var violation = new Violation(error.Message) { Topic = error.IsUnwritten ? ViolationTopic.MissingClass : ViolationTopic.Other };
-        return TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, violation, at: TimeSpan.Zero));
-    }
+    private static TrialResult FailAsIncomplete(ulong seed, SubjectException error) =>
+        TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, error.Violation, at: TimeSpan.Zero));
 }
 
 /// <summary>A worker's answer to a trial request. Exactly one of the three parameters is not null.</summary>

@@ -36,11 +36,12 @@ internal static class CompilePipeline
             [.. submitted.Select(lab => lab.Image), .. references.Select(lab => lab.Image with { IsReference = true })];
         Findings[] findings = [.. submitted.Select(lab => Verifier.Check(lab, CancellationToken.None))];
         var files = LabSources.SubmittedFiles(job.Labs);
+        // Each woven assembly also gets an unoptimized copy, whose stack traces are exact.
+        if (job.Kind == CompileKind.Simulated) images = Subject.AddUnoptimized(Weave(job, images), [FrameworkPath], job.Contracts);
         return new CheckedSubmission(
             files.Length,
             SourceHash.Of(files),
-            // Each woven assembly also gets an unoptimized copy, whose stack traces are exact.
-            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [FrameworkPath], job.Contracts) : images,
+            [.. images.Zip(job.Labs.OrderBy(lab => lab.IsReference), (image, lab) => image with { Lab = lab.Lab })],
             [.. findings.SelectMany(lab => lab.Violations).OrderBy(found => found.Location)])
         {
             Warnings = [.. findings.SelectMany(lab => lab.Warnings), .. submitted.SelectMany(lab => lab.Warnings)],

@@ -26,7 +26,9 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
 
     private string Suite => Path.Combine(_folder, $"{lab.Assembly}.Tests.dll");
 
-    private string Subject => Path.Combine(root, $"{lab.Assembly}.dll");
+    // The lab, and then the lower labs that no model replaces.
+    private Lab[] Solved =>
+        [lab, .. lab.BuildsOn.Where(name => name != model).Select(name => BuiltLab.All.Single(one => one.Name == name).Lab)];
 
     /// <summary>Runs the first trials of a scenario, and returns all that was printed.</summary>
     public string Run(string scenario, string seed, int trials)
@@ -35,7 +37,7 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
         CopySuite();
         foreach (string page in Directory.GetFiles(Path.Combine(BuiltLab.RootFolder, "labs", lab.Name), "*.md"))
             File.Copy(page, Path.Combine(root, "labs", lab.Name, Path.GetFileName(page)));
-        CompileSubject();
+        Array.ForEach(Solved, Compile);
         var start = new ProcessStartInfo("dotnet", ["test", Suite, "--filter", $"Name={scenario}"])
         {
             WorkingDirectory = root,
@@ -67,7 +69,7 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
         resolver.AddSearchDirectory(built);
         var reading = new ReaderParameters { AssemblyResolver = resolver };
         using var suite = AssemblyDefinition.ReadAssembly(Path.Combine(built, Path.GetFileName(Suite)), reading);
-        SetMetadata(suite, "Subject", Subject);
+        SetMetadata(suite, "Subject", string.Join(';', Solved.Select(AssemblyOf)));
         SetMetadata(suite, "Submission", "labs");
         SetMetadata(suite, "WithModel", model ?? "");
         suite.Write(Suite);
@@ -99,9 +101,11 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
         suite.CustomAttributes.Add(attribute);
     }
 
-    private void CompileSubject()
+    private string AssemblyOf(Lab solved) => Path.Combine(root, $"{solved.Assembly}.dll");
+
+    private void Compile(Lab solved)
     {
-        var sources = Directory.GetFiles(Path.Combine(root, "labs", lab.Name, "src"), "*.cs")
+        var sources = Directory.GetFiles(Path.Combine(root, "labs", solved.Name, "src"), "*.cs")
             .Select(file => CSharpSyntaxTree.ParseText(SourceText.From(File.ReadAllText(file), System.Text.Encoding.UTF8), path: file))
             .Append(CSharpSyntaxTree.ParseText(Usings));
         string[] libraries =
@@ -112,12 +116,12 @@ internal sealed class StudentsTestRun(Lab lab, string root, string? model)
             Path.Combine(_folder, "Labs.Framework.dll"),
         ];
         var compilation = CSharpCompilation.Create(
-            lab.Assembly,
+            solved.Assembly,
             sources,
             libraries.Select(file => MetadataReference.CreateFromFile(file)),
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable));
-        using var assembly = File.Create(Subject);
-        using var symbols = File.Create(Path.ChangeExtension(Subject, ".pdb"));
+        using var assembly = File.Create(AssemblyOf(solved));
+        using var symbols = File.Create(Path.ChangeExtension(AssemblyOf(solved), ".pdb"));
         var result = compilation.Emit(assembly, symbols, options: new(debugInformationFormat: DebugInformationFormat.PortablePdb));
         Assert.That(result.Success, Is.True, string.Join('\n', result.Diagnostics));
     }

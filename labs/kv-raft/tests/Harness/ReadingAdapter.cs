@@ -24,10 +24,12 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
     public override IRaft Start(IRaftHost service, Func<IRaftHost, IRaft> create)
     {
         base.Start(service, create);
-#pragma warning disable MA0025 // The grader reports this exception as a part that is not written yet.
         if (Raft is not IRaftReads reads)
-            throw new NotImplementedException("Raft.ReadIndexAsync: part D needs part E of the lab raft, which is not written yet");
-#pragma warning restore MA0025
+        {
+            var missing = new Violation("Raft.ReadIndexAsync: part D needs part E of the lab raft, which is not written yet");
+            throw new FailureException(FailureKind.Exception, missing with { Topic = ViolationTopic.MissingMethod, MissingLab = "raft" });
+        }
+
         if (usesLeases)
             reads.UseLeases();
         return this;
