@@ -6,8 +6,12 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks that a finished lab isn't called unwritten if the missing code belongs to a lab on which it builds.</summary>
 public sealed class MissingLabTests
 {
-    private const string Relay = "public sealed class Relay(Labs.Echo.IEcho echo) : Labs.Relay.IRelay { public string Pass(string text) => echo.Say(text); }";
-    private const string Echo = "public sealed class Parrot(Labs.Framework.INode node) : Labs.Echo.IEcho { public string Say(string text) => BODY; }";
+    private const string Relay =
+        "public sealed class Relay(Labs.Echo.IEcho echo) : Labs.Relay.IRelay { public string Pass(string text) => echo.Say(text); }";
+
+    private const string Echo =
+        "public sealed class Parrot(Labs.Framework.INode node) : Labs.Echo.IEcho { public string Say(string text) => BODY; }";
+
     private const string Unwritten = "throw new NotImplementedException()";
 
     [TestCase(Echo)]
@@ -44,7 +48,8 @@ public sealed class MissingLabTests
 
         new WatchRecords(catalog, "relay").Store("A", hash, WatchOutcome.Unwritten, "A_relay_passes_on_an_echo", missingLab: "echo");
 
-        Assert.That(course.Run("status", "relay").Output, Does.Contain("blocked by unfinished echo in watch\n").And.Contain("--with-model"));
+        string status = course.Run("status", "relay").Output;
+        Assert.That(status, Does.Contain("blocked by unfinished echo in watch\n").And.Contain("--with-model"));
     }
 
     [TestCase("raft", true)]
@@ -75,6 +80,23 @@ public sealed class MissingLabTests
         var outcome = LabsProcess.RunWith([("LABS_ROOT", BuiltLab.RootFolder)], folder.Path, grade);
 
         Assert.That(outcome.Output, Does.Contain("Part D is optional, and blocked by unfinished raft."));
+    }
+
+    [Test]
+    [Category("Thorough")]
+    public void The_file_that_the_manual_gives_for_editors_chooses_the_model_in_a_build_without_options()
+    {
+        using var folder = SolutionsExcept(skeleton: "raft");
+        string labs = Path.Combine(BuiltLab.RootFolder, "labs");
+        string tests = Directory.CreateDirectory(Path.Combine(folder.Path, "labs", "kv-raft", "tests")).FullName;
+        folder.Write("Directory.Build.props", $"""<Project><Import Project="{labs}/Directory.Build.props" /></Project>""");
+        folder.Write("labs/kv-raft/tests/Tests.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
+        string page = File.ReadAllText(Path.Combine(labs, "REFERENCE.md"));
+        folder.Write("labs/kv-raft/Directory.Build.props", page.Split("```xml")[1].Split("```")[0]);
+
+        Assert.That(Dotnet.Run(tests, ["msbuild", "-getProperty:OnModelOf", "-getResultOutputFile:models.txt"]), Is.Null);
+
+        Assert.That(File.ReadAllText(Path.Combine(tests, "models.txt")).Trim(), Is.EqualTo("raft"));
     }
 
     private static ScratchFolder SolutionsExcept(string skeleton)
