@@ -58,7 +58,13 @@ internal sealed record ReportDestination(string Lab)
 
     /// <summary>Tells a report where the lab's README and the scenario are, and how to write paths for its reader.</summary>
     public static FailureReport WithPaths(FailureReport report, string lab, Scenario scenario, Func<string, string> pathFor) =>
-        report with { Handout = ReadmePathOf(lab), Source = TestSource.Of(lab, scenario), PathFor = pathFor, PagePathFor = pathFor };
+        report with
+        {
+            Handout = ReadmePathOf(report.Violation.MissingLab ?? lab),
+            Source = TestSource.Of(lab, scenario),
+            PathFor = pathFor,
+            PagePathFor = pathFor,
+        };
 
     /// <summary>Returns a copy that offers the same command for every failure, such as the command that replays a saved run.</summary>
     public ReportDestination WithCommand(string command) => this with { CommandsFor = (_, _) => [command] };

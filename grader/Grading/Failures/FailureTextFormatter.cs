@@ -21,7 +21,7 @@ internal sealed class FailureTextFormatter(GradeSettings settings, LabResult res
         var report = FailureExplainer.ReportOn(_suite, test, failure) with
         {
             // Handout is the lab's README, and Source is the scenario's code. Places are the student's stack frames.
-            Handout = ReportDestination.ReadmePathOf(_suite.Lab.Name),
+            Handout = ReportDestination.ReadmePathOf(failure.MissingLab ?? _suite.Lab.Name),
             Places = FailureCause.PlacesOf(failure),
             Source = test.IsHidden ? null : TestSource.Of(_suite.Lab.Name, _suite.Find(test.Name)),
             // The phase that the scenario was in, and its line in the test. Only the few failures that were replayed have Evidence.

@@ -61,7 +61,7 @@ public sealed partial class TaggedLineTests
         var subject = Subject.Load([Submissions.Compile("Labs.Toy", level, [server.Source])]);
         for (int handler = 0; handler < TaggedServer.HandlerCount; handler++)
         {
-            var result = Run(subject, handler, isAtOneInstant: handler % 2 == 0, isWaiting: server.Waiting.Contains(handler));
+            var result = Run(subject, handler, isAtOneInstant: handler % 2 == 0, waits: server.Waiting.Contains(handler));
             var picture = CheckedPicture.DataIn(CheckedPicture.HtmlOf(new RunPage("Any", result)));
             var report = FailureReport.Of(FieldLab.Scenario, result) with { TextOf = place => server.TextOf(place.Line) };
             // An ordinary report leaves out a line that an earlier row has named.
@@ -159,7 +159,7 @@ public sealed partial class TaggedLineTests
     }
 
     // A client has the server store its replies, and then calls the handler, whose answer the test rejects.
-    private static TrialResult Run(Subject subject, int handler, bool isAtOneInstant, bool isWaiting) => FieldLab.Run(subject, async trial =>
+    private static TrialResult Run(Subject subject, int handler, bool isAtOneInstant, bool waits) => FieldLab.Run(subject, async trial =>
     {
         var world = trial.World;
         var server = world.AddGroup("toy", 1, (node, _) => trial.Subject.Create<IToy>(node))[0];
@@ -175,7 +175,7 @@ public sealed partial class TaggedLineTests
         await world.Tester.Delay(10.Milliseconds());
         if (isAtOneInstant)
             server.Resume();
-        if (isWaiting)
+        if (waits)
         {
             await world.Tester.Delay(10.Milliseconds());
             _ = CallAsync(clients[1], "ReleaseAsync");
