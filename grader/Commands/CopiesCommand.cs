@@ -63,7 +63,7 @@ internal sealed class CopiesCommand(CommandContext context)
                     .Select(name => EarlierLab.Compare(folders, Catalog.LabOf(name), samples, compared.Submissions)),
             ];
             int listed = labs.Sum(one => one.Pairs.Listed.Count);
-            showStep($"Making the pages of {Quantity.Count(listed, "pair")}");
+            showStep("Making the pages");
             string counts = $"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {listed:N0}, in {output.Combine(CopyPages.IndexName)}.";
             return (
                 CopyPages.All(lab.Title, labs, compared.Unread),

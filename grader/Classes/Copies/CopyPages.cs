@@ -11,12 +11,13 @@ internal static class CopyPages
 {
     public const string IndexName = "index.html";
 
-    /// <summary>Returns all pages: one for each listed pair, and the index.</summary>
+    /// <summary>Returns all pages: the index, and one for each pair that it names.</summary>
     /// <param name="labs">The comparison of the lab itself, followed by those of the labs that it builds on.</param>
     /// <param name="unread">What could not be compared.</param>
     public static SourceFile[] All(string title, IReadOnlyList<LabComparison> labs, IEnumerable<string> unread)
     {
-        var pages = labs.SelectMany(lab => lab.Pairs.Listed).Select((pair, i) => (Pair: pair, Name: $"pair-{i + 1}.html")).ToList();
+        var pages = labs.SelectMany(lab => lab.Pairs.Listed).Concat(labs.SelectMany(lab => lab.Pairs.Folded))
+            .Select((pair, i) => (Pair: pair, Name: $"pair-{i + 1}.html")).ToList();
         var links = pages.ToDictionary(page => (object)page.Pair, page => page.Name, ReferenceEqualityComparer.Instance);
         string index = HtmlPage.RenderPage($"{title}: similar submissions", template: "copies", new
         {
@@ -28,17 +29,18 @@ internal static class CopyPages
                 lab.Notes,
                 Count = $"{lab.Pairs.Compared:N0}",
                 Median = $"{lab.Pairs.MedianPercent()}",
-                HasVersions = lab.Pairs.Listed.Any(pair => VersionsOf(pair).Length > 0),
+                HasVersions = lab.Pairs.Listed.Concat(lab.Pairs.Folded).Any(pair => VersionsOf(pair).Length > 0),
                 Pairs = lab.Pairs.Listed.Select(Row).ToArray(),
                 lab.Pairs.LeftOut,
-                TooLittle = lab.Pairs.SharingTooLittle.Select(Row).ToArray(),
+                Folded = lab.Pairs.Folded.Select(Row).ToArray(),
+                HasBelowLimit = lab.Pairs.ClosestBelowLimit.Count > 0,
+                TooLittle = lab.Pairs.SharingTooLittle.Count + lab.Pairs.TooLittleLeftOut,
                 lab.Pairs.TooLittleLeftOut,
             }).ToArray(),
         });
         return [.. pages.Select(page => File(page.Name, Pair(page.Pair))), File(IndexName, index)];
 
-        object Row(SimilarPair pair) =>
-            new { pair.Percent, Link = links.GetValueOrDefault(pair, ""), Names = NamesOf(pair), Versions = VersionsOf(pair) };
+        object Row(SimilarPair pair) => new { pair.Percent, Link = links[pair], Names = NamesOf(pair), Versions = VersionsOf(pair) };
 
         static SourceFile File(string name, string html) => new(name, Encoding.UTF8.GetBytes(html));
     }

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Labs.Grader.Classes;
 
 /// <summary>A sample of hashes of a student's own code, by which <c>labs copies</c> finds plagiarism even if names, comments and style
-/// were changed.</summary>
+/// were changed, or <see cref="Padding"/> was added.</summary>
 /// <remarks>
 /// <para>The method is winnowing: Schleimer, Wilkerson and Aiken, <i>Local Algorithms for Document Fingerprinting</i>, SIGMOD 2003.
 /// Each run of <see cref="Piece"/> consecutive tokens in the <see cref="PlainStyle"/> is hashed, and is called a <i>piece</i> (the
@@ -51,7 +51,7 @@ internal sealed class Fingerprints
     public Fingerprints(IReadOnlyList<SourceFile> files, StarterCode starter)
     {
         var members = (
-            from file in files.Index()
+            from file in Padding.RemoveFrom(files).Index()
             from member in PlainStyle.MembersOf(file.Item)
             where member.Length >= MemberTokensMin
             select new Member(file.Index, member, starter.FindIn(member))).Where(HasOwnBody).OrderBy(one => one.Tokens, ByKinds).ToList();

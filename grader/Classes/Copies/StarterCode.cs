@@ -22,8 +22,8 @@ internal sealed partial class StarterCode
     /// <param name="samples">Other code that students may use.</param>
     public StarterCode(IReadOnlyList<SourceFile> skeleton, params IEnumerable<SourceFile> samples)
     {
-        SourceToken[][] members = [.. skeleton.SelectMany(PlainStyle.MembersOf)];
-        var others = skeleton.SelectMany(CallsInComments).Concat(samples).SelectMany(PlainStyle.MembersOf);
+        SourceToken[][] members = [.. skeleton.SelectMany(MembersOf)];
+        var others = skeleton.SelectMany(CallsInComments).Concat(samples).SelectMany(MembersOf);
         _runs = [.. members.Concat(others).SelectMany(member => SourceToken.HashRuns(SourceToken.KindsOf(member), Run))];
         _statementsByHash = members.SelectMany(StatementsOf, (_, statement) => statement.ToArray())
             .ToLookup(statement => SourceToken.Hash(SourceToken.KindsOf(statement)));
@@ -46,6 +46,8 @@ internal sealed partial class StarterCode
 
         return isStarter;
     }
+
+    private static List<SourceToken[]> MembersOf(SourceFile file) => PlainStyle.MembersOf(Padding.RemoveFrom([file])[0]);
 
     // A signature, or the head of an 'if' or a loop, counts as a statement of its own.
     private static IEnumerable<ArraySegment<SourceToken>> StatementsOf(SourceToken[] member)

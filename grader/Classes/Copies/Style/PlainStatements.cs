@@ -1,6 +1,5 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Text;
 using static Labs.Grader.Classes.Part;
 using static Microsoft.CodeAnalysis.CSharp.SyntaxKind;
 
@@ -11,9 +10,6 @@ namespace Labs.Grader.Classes;
 /// <c>else</c> simply follow, because an editor removes an <c>else</c> after a <c>return</c>. A declaration is an assignment.</remarks>
 internal static class PlainStatements
 {
-    // The search for a use of a variable ends here, so that a huge method doesn't take quadratic time.
-    private const int SearchedNodesMax = 2000;
-
     /// <summary>Restyles consecutive statements.</summary>
     public static Part Restyle(IReadOnlyList<StatementSyntax> statements)
     {
@@ -81,24 +77,11 @@ internal static class PlainStatements
     private static Part Using(VariableDeclarationSyntax? declaration, ExpressionSyntax? value) =>
         Join(UsingKeyword, value ?? declaration?.Variables.FirstOrDefault()?.Initializer?.Value, SemicolonToken);
 
-    private static Part Local(VariableDeclaratorSyntax local)
-    {
-        // The pattern in 'if (x is T y)' replaces 'var y = (T)x;'.
-        if (local.Initializer?.Value is CastExpressionSyntax { Expression: IdentifierNameSyntax }) return default;
-
-        // 'var unused = F();' is 'F();'.
-        return local.Initializer?.Value.Bare() is (InvocationExpressionSyntax or AwaitExpressionSyntax) and var call && !IsUsed(local)
-            ? Evaluate(call)
+    // The pattern in 'if (x is T y)' replaces 'var y = (T)x;'.
+    private static Part Local(VariableDeclaratorSyntax local) =>
+        local.Initializer?.Value is CastExpressionSyntax { Expression: IdentifierNameSyntax }
+            ? default
             : Declare(local.Identifier, local.Initializer);
-    }
-
-    private static bool IsUsed(VariableDeclaratorSyntax local)
-    {
-        var scope = local.Ancestors().First(node => node is BlockSyntax or SwitchStatementSyntax or CompilationUnitSyntax);
-        return scope.DescendantNodes(TextSpan.FromBounds(local.Span.End, scope.FullSpan.End))
-            .Where((node, i) => i == SearchedNodesMax || (node as IdentifierNameSyntax)?.Identifier.ValueText == local.Identifier.ValueText)
-            .Any();
-    }
 
     private static Part If(IfStatementSyntax choice)
     {

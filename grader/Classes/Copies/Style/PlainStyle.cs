@@ -1,6 +1,4 @@
-using Labs.Grader.Submissions;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
 using static Microsoft.CodeAnalysis.CSharp.SyntaxKind;
@@ -20,19 +18,18 @@ internal static class PlainStyle
 {
     /// <summary>Returns the tokens of each member of a file, such as a method, or a field with its first value.</summary>
     /// <remarks>If the file has syntax errors, only the tokens that the parser skips are missing.</remarks>
-    public static List<SourceToken[]> MembersOf(SourceFile file)
+    public static List<SourceToken[]> MembersOf(ParsedFile file)
     {
-        var text = RoslynCompiler.TextOf(file);
         List<SourceToken[]> members = [];
         List<SourceToken> tokens = [];
-        Queue<Part> waiting = new([CSharpSyntaxTree.ParseText(text, RoslynCompiler.ParseOptions).GetRoot()]);
+        Queue<Part> waiting = new([file.Root]);
         Stack<Part> pending = [];
         while (waiting.TryDequeue(out var member))
         {
             pending.Push(member);
             while (pending.TryPop(out var part))
             {
-                if (part.Kind != None) Append(tokens, part, text);
+                if (part.Kind != None) Append(tokens, part, file.Text);
                 else if (part.Content is SyntaxNode node) pending.Push(Restyle(node));
                 else if (part.Content is Func<Part> rule) pending.Push(rule());
                 else if (part.Content is SeparateMember separate) waiting.Enqueue(separate.Code);

@@ -55,6 +55,10 @@ internal static class SyntaxShapes
         _ => null,
     };
 
+    /// <summary>Returns the name of the method that is called; null if the call is of another expression, as in <c>a[0]()</c>.</summary>
+    public static string? MethodName(this InvocationExpressionSyntax call) =>
+        ((call.Expression as MemberBindingExpressionSyntax)?.Name ?? call.Expression).LastName();
+
     /// <summary>Whether two simple expressions are the same, such as two uses of one variable.</summary>
     public static bool IsSameAs(this ExpressionSyntax one, ExpressionSyntax other) =>
         IsSimple(one) && SyntaxFactory.AreEquivalent(one.Bare(), other.Bare());

@@ -118,13 +118,46 @@ public sealed class CopiesTests
     {
         using var course = new EchoClass();
         foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop);
-        foreach (string name in (string[])["cy", "di"]) course.Add(name, Other[..Other.IndexOf("switch", StringComparison.Ordinal)]);
+        foreach (string name in (string[])["cy", "di"])
+            course.Add(name, Other[..Other.IndexOf("switch", StringComparison.Ordinal)] + "F(sum);");
 
         var outcome = Copies(course, "echo", "class");
 
         Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,"), outcome.Error);
         Assert.That(course.Read("copies/index.html"), Does.Match(">100 %.*>ana and bo</a>"));
-        Assert.That(course.Read("copies/index.html"), Does.Match("(?s)<details>.*too little code: 1</summary>.*<li>cy and di: 100 %"));
+        Assert.That(course.Read("copies/index.html"), Does.Match("(?s)<details>.*too little code: 1\\..*>100 %.*>cy and di</a>"));
+        Assert.That(course.Read("copies/pair-2.html"), Does.Contain("<h1>cy and di: 100 %"));
+    }
+
+    [Test]
+    public void The_five_closest_pairs_below_the_limit_get_pages_but_are_not_pairs_to_look_at()
+    {
+        using var course = new EchoClass();
+        string[] names = ["ana", "bo", "cy", "di"];
+        foreach (var (i, name) in names.Index()) course.Add(name, $"{Loop.Split('\n')[2]} F(widths); {OwnCode(seed: i, statements: 50)}");
+
+        var outcome = Copies(course, "echo", "class");
+
+        string[] lists = course.Read("copies/index.html").Split("<details>");
+        Assert.That(outcome.Output, Does.Contain("Pairs to look at: 0,"), outcome.Error);
+        Assert.That(lists[0], Does.Contain("No pair shares enough code"));
+        Assert.That(lists[1], Does.Contain("no proof").And.Match("median, which is [0-9]+ %").And.Contain("\"pair-5.html\""));
+        Assert.That(course.Read("copies/pair-5.html"), Does.Contain("no proof").And.Contain("approximate").And.Contain("class=\"same\""));
+        Assert.That(course.PathOf("copies/pair-6.html"), Does.Not.Exist);
+    }
+
+    [Test]
+    public void The_closest_pairs_below_the_limit_are_ranked_and_work_that_has_barely_begun_comes_last()
+    {
+        PairSide large = SideOf(statements: 60), begun = SideOf(statements: 4);
+        int[] counts = [0, 3, 1, 6, 2, 5, 4];
+        SimilarPair[] pairs = [new(large, begun, Shared: 1), .. counts.Select(shared => new SimilarPair(large, large, shared))];
+
+        Assert.That(pairs[0].Percent, Is.InRange(pairs[4].Percent + 1, SimilarPair.PercentMin - 1));
+        Assert.That(new PairList(pairs).ClosestBelowLimit.Select(pair => pair.Shared), Is.EqualTo([6, 5, 4, 3, 2]));
+        Assert.That(new PairList(pairs[..3]).ClosestBelowLimit, Is.EqualTo([pairs[2], pairs[0]]));
+
+        static PairSide SideOf(int statements) => new(Compared("ana", []), VersionOf("", OwnCode(seed: 1, statements)));
     }
 
     [Test]
@@ -365,6 +398,14 @@ public sealed class CopiesTests
 
         Assert.That((outcome.Status, outcome.Output), Is.EqualTo((2, "")));
         Assert.That(outcome.Error, Does.Match("^labs: notes.txt can't be created: [^\n]+\n$"));
+    }
+
+    // Returns statements that have next to nothing in common with those of another seed.
+    private static string OwnCode(int seed, int statements)
+    {
+        var random = new Random(seed);
+        return string.Concat(Enumerable.Range(0, statements)
+            .Select(_ => $"F({string.Concat(random.GetItems(["a + ", "1 - ", "a * ", "1 / ", "a % ", "a, "], 6))}a);"));
     }
 
     private static LabsProcess.Outcome Copies(EchoClass course, params string[] arguments) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Classes;
 using Labs.Grader.Submissions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -10,12 +11,11 @@ namespace Labs.Grader.Tests;
 /// different.</summary>
 internal sealed class Disguise : CSharpSyntaxRewriter
 {
-    // A copy must compile, so it can't rename what belongs to C# and .NET. Of those names, the comparison reads only these.
+    // A copy must compile, so it can't rename what belongs to C#, .NET and Labs. Of those names, the comparison reads only these.
     private static readonly string[] Fixed =
-        ["_", "var", "nameof", "Empty", "HasValue", "Value", "ToArray", "ToHashSet", "ToList", "Where", "NotImplementedException"];
+        ["_", "var", "Console", "INode", "HasValue", "Value", "NotImplementedException", .. CallResolver.Harmless];
 
     private readonly Random _random;
-    private readonly Dictionary<string, string> _names = [];
 
     private Disguise(int seed) => _random = new Random(seed);
 
@@ -31,8 +31,8 @@ internal sealed class Disguise : CSharpSyntaxRewriter
     public override SyntaxToken VisitToken(SyntaxToken token)
     {
         if (!token.IsKind(SyntaxKind.IdentifierToken) || Fixed.Contains(token.Text)) return token.WithLeadingTrivia().WithTrailingTrivia();
-        if (!_names.TryGetValue(token.Text, out string? name)) _names[token.Text] = name = $"n{_random.Next():x}";
-        return SyntaxFactory.Identifier(name);
+        // A name must get the same new name in all files of the copy.
+        return SyntaxFactory.Identifier($"n{Convert.ToHexString(Encoding.UTF8.GetBytes(token.ValueText))}");
     }
 
     /// <inheritdoc/>

@@ -11,8 +11,8 @@ namespace Labs.Grader.Tests;
 /// disguised copies of that work.</summary>
 /// <remarks>A language model wrote the work in the folder <c>Independent</c>. Each file there has one student's edited files of the
 /// skeleton, each after a line <c>// File NAME</c>.</remarks>
-/// <param name="paddedMissed">How many padded copies are not listed, because the solution is tiny.</param>
-/// <param name="methodsMissed">How many copied methods are not listed, because they are short.</param>
+/// <param name="paddedMissed">How many copies with added calls may go unlisted, because the solution is tiny.</param>
+/// <param name="methodsMissed">How many copied methods may go unlisted, because they are short.</param>
 /// <param name="missedTokensMax">The number of tokens that each of those methods has at most.</param>
 [TestFixture("broadcast", 3, 2, 100)]
 [TestFixture("eventual", 0, 3, 100)]
@@ -61,12 +61,26 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
         Assert.That(pairs.Select(pair => (pair.IsWorthALook, pair.Percent)), Is.Not.Empty.And.All.EqualTo((true, 100)));
     }
 
-    [Test]
-    public void A_padded_copy_is_listed_unless_the_solution_is_tiny()
+    [TestCase("""_node.Log($"step # at {_node.Id}");""")]
+    [TestCase("int spare# = #;")]
+    [TestCase("var spare# = 0; spare#++; if (spare# > 1) Tracer.Note(spare#);")]
+    public void A_copy_with_padding_beside_each_statement_is_listed_with_100_percent(string padding)
     {
-        var pairs = Print(Solutions.Select(original => Compare(original, Renamed(FilesOf(original).Select(Padded)))));
+        var tracer = SourceFile.OfText("Tracer.cs", "static class Tracer { public static void Note(int n) => Console.WriteLine(n); }");
 
-        Assert.That(pairs.Count(pair => pair.IsWorthALook), Is.EqualTo(Solutions.Length - paddedMissed));
+        var pairs = Print(Solutions.Select(original =>
+            Compare(original, Renamed(FilesOf(original).Select(file => Padded(file, padding, every: 1)).Append(tracer)))));
+
+        Assert.That(pairs.Select(pair => (pair.IsWorthALook, pair.Percent)), Is.Not.Empty.And.All.EqualTo((true, 100)));
+    }
+
+    [Test]
+    public void A_copy_with_added_calls_that_could_matter_is_listed_unless_the_solution_is_tiny()
+    {
+        var pairs = Print(Solutions.Select(original =>
+            Compare(original, Renamed(FilesOf(original).Select(file => Padded(file, """_steps.Add("here");""", every: 4))))));
+
+        Assert.That(pairs.Count(pair => pair.IsWorthALook), Is.AtLeast(Solutions.Length - paddedMissed));
     }
 
     [Test]
@@ -76,7 +90,7 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
             Compare(original, Renamed(WithMethod(Solutions[(i + 1) % Solutions.Length], LongestMethodOf(original))))));
 
         var missed = pairs.Where(pair => !pair.IsWorthALook).Select(pair => TokensIn(LongestMethodOf(pair.First.Submission)));
-        Assert.That(missed, Has.Exactly(methodsMissed).Items.And.All.AtMost(missedTokensMax));
+        Assert.That(missed.ToList(), Has.Count.AtMost(methodsMissed).And.All.AtMost(missedTokensMax));
     }
 
     [Test]
@@ -111,13 +125,14 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
 
     private static IEnumerable<SourceFile> Renamed(IEnumerable<SourceFile> files) => files.Select(file => Disguise.Of(file, seed: 1));
 
-    // Adds a call after every fourth statement.
-    private static SourceFile Padded(SourceFile file)
+    // Adds the padding after statements. A '#' in it stands for a number that differs each time.
+    private static SourceFile Padded(SourceFile file, string padding, int every)
     {
         var root = RootOf(file);
-        var padded = root.DescendantNodes().OfType<StatementSyntax>().Where(one => one.Parent is BlockSyntax).Where((_, i) => i % 4 == 3);
+        var padded = root.DescendantNodes().OfType<StatementSyntax>().Where(one => one.Parent is BlockSyntax)
+            .Where((_, i) => (i + 1) % every == 0);
         return file.WithText(padded.Select(statement => statement.Span.End).OrderDescending()
-            .Aggregate(root.ToFullString(), (text, end) => text.Insert(end, " _node.Log(\"here\");")));
+            .Aggregate(root.ToFullString(), (text, end) => text.Insert(end, padding.Replace("#", $"{end}"))));
     }
 
     private static int TokensIn(SyntaxNode node) => node.DescendantTokens().Count();

@@ -49,7 +49,7 @@ public sealed class PlainStyleTests
     [TestCase("foreach (var a in b) F();", "foreach (int a in b) F();", "foreach (var (c, d) in b) F();")]
     [TestCase("var e = F(); G(e.A);", "var (a, b) = F(); G(a);", "(int a, _) = F(); G(a);")]
     [TestCase("F(out var a);", "F(out int a);", "int a; F(out a);", "string a = null; F(out a);")]
-    [TestCase("F();", "_ = F();", "bool unused = F();")]
+    [TestCase("F();", "_ = F();")]
     [TestCase("a++;", "++a;", "a += 1;", "a = a + 1;")]
     [TestCase("a[i] >>= b; c--;", "a[i] = a[i] >> b; c = c - 1;")]
     [TestCase("a += \"b\";", "a = a + \"b\";")]
@@ -118,10 +118,10 @@ public sealed class PlainStyleTests
     {
         string[] lines =
         [
-            "switch (n1) {", "case n2:", "var unused = n3();", "n4(n4 => n4 + 1);", "break; }", "if (n6) return", "n7 ? n7 :", "[n8];",
+            "switch (n1) {", "case n2:", "_ = n3();", "n4(n4 => n4 + 1);", "break; }", "if (n6) return", "n7 ? n7 :", "[n8];",
         ];
 
-        var names = PlainStyle.MembersOf(SourceFile.OfText("C.cs", $"class C {{ void n0() {{\n{string.Join('\n', lines)} }} }}")).Single()
+        var names = MembersOf($"class C {{ void n0() {{\n{string.Join('\n', lines)} }} }}").Single()
             .Where(token => token is { Kind: SyntaxKind.IdentifierToken, Text: not null }).ToList();
 
         Assert.That(names, Has.Count.EqualTo(11));
@@ -138,9 +138,9 @@ public sealed class PlainStyleTests
     public void A_long_chain_gives_a_proportional_number_of_tokens(string first, string link)
     {
         const int Links = 5000;
-        var file = SourceFile.OfText("C.cs", InMethod($"F({first}{string.Concat(Enumerable.Repeat(link, Links))});"));
+        string file = InMethod($"F({first}{string.Concat(Enumerable.Repeat(link, Links))});");
 
-        Assert.That(PlainStyle.MembersOf(file).Single(), Has.Length.InRange(Links, 20 * Links));
+        Assert.That(MembersOf(file).Single(), Has.Length.InRange(Links, 20 * Links));
     }
 
     private static string InMethod(string statements) => $"class C {{ async Task M() {{ Begin(); {statements} }} }}";
@@ -151,10 +151,12 @@ public sealed class PlainStyleTests
         Assert.That(files.Select(Tokens), Is.All.EqualTo(Tokens(files.First())));
     }
 
+    private static List<SourceToken[]> MembersOf(string file) => PlainStyle.MembersOf(ParsedFile.Of(SourceFile.OfText("C.cs", file)));
+
     // Writes each member with 'n' for a name and '0' for a number.
     private static string[] Tokens(string file) =>
     [
-        .. PlainStyle.MembersOf(SourceFile.OfText("C.cs", file)).Select(member => string.Join(' ', member.Select(token => token.Kind switch
+        .. MembersOf(file).Select(member => string.Join(' ', member.Select(token => token.Kind switch
         {
             SyntaxKind.IdentifierToken => "n",
             SyntaxKind.NumericLiteralToken => "0",
