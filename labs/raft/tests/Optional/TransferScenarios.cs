@@ -118,10 +118,10 @@ public sealed class TransferScenarios
         await cluster.ConvergeAsync();
     }
 
-    /// <summary>A transfer stays in force while its <c>TimeoutNow</c> is in flight, whatever else the leader is asked meanwhile.</summary>
+    /// <summary>A transfer stays in force until the leader loses office, whatever else the leader is asked meanwhile.</summary>
     /// <remarks>Usual bugs: a request for an impossible transfer ends the current transfer; the transfer ends as soon as <c>TimeoutNow</c>
-    /// is sent.</remarks>
-    [Scenario(Part = "F", Needs = typeof(IRaftTransfer), AddedIn = "1.4.0", ChangedIn = "1.8.0")]
+    /// is sent, or as soon as the target has replied to it.</remarks>
+    [Scenario(Part = "F", Needs = typeof(IRaftTransfer), AddedIn = "1.4.0", ChangedIn = "1.23.0")]
     public async Task A_refused_request_does_not_end_a_transfer(RaftCluster cluster)
     {
         cluster.RequireServers(3);
@@ -153,6 +153,7 @@ public sealed class TransferScenarios
             await cluster.TakesOverAsync(target, term);
         }
 
+        await OfferCommandsDuringElectionAsync(cluster);
         await cluster.ConvergeAsync();
     }
 
@@ -276,6 +277,32 @@ public sealed class TransferScenarios
         cluster.World.Announce("the leader is asked for a transfer, after the end of a random mix of faults");
         var finalLeader = await cluster.LeaderAsync(Rules.Election);
         await cluster.TransferAsync(finalLeader, cluster.Except(finalLeader)[0]);
+    }
+
+    // Offers commands to the old leader while its target runs for election. Only the old leader's requests to the target are quick, and so
+    // are all replies. So the reply to TimeoutNow arrives about 40 ms before the target's request for a vote.
+    private static async Task OfferCommandsDuringElectionAsync(RaftCluster cluster)
+    {
+        await cluster.ConvergeAsync();
+        var leader = await cluster.LeaderAsync(Rules.Election);
+        var (term, target) = (leader.Term, cluster.Except(leader)[0]);
+        using var phase = cluster.World.Announce("the leader gets commands until its transfer ends, while requests for votes are slow");
+        cluster.Profile = cluster.Reliable with { RequestDelay = new(40.Milliseconds(), 40.Milliseconds()) };
+        cluster.Network.SetLatency(leader.Node, target.Node, 1.Milliseconds(), 1.Milliseconds());
+        if (!await leader.TransferAsync(target.Id))
+            return;
+
+        // A leader may give up after about an election timeout, and then accept commands. So the offers end well before the shortest one.
+        var end = cluster.World.Now + (Waits.ElectionTimeoutMin - 50.Milliseconds());
+        while (leader.LeadsIn(term) && cluster.World.Now < end)
+        {
+            Rules.TransferAnswers.Check(
+                await leader.ProposeAsync(cluster.NextCommand()) is null,
+                $"{leader} accepted a command during its transfer to {target}, although it still led, and it was too early to give up");
+            await cluster.PassAsync(5.Milliseconds());
+        }
+
+        await cluster.TakesOverAsync(target, term);
     }
 
     // Transfers the leadership to a follower that has just restarted, and has missed committed commands.
