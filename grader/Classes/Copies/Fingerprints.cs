@@ -50,9 +50,11 @@ internal sealed class Fingerprints
     /// <summary>Computes the fingerprints of one version of a submission.</summary>
     public Fingerprints(IReadOnlyList<SourceFile> files, StarterCode starter)
     {
+        ParsedFile[] parsed = [.. files.Select(ParsedFile.Of)];
+        var padding = PaddingFinder.Find(parsed);
         var members = (
-            from file in Padding.RemoveFrom(files).Index()
-            from member in PlainStyle.MembersOf(file.Item)
+            from file in parsed.Index()
+            from member in PlainStyle.MembersOf(file.Item, padding)
             where member.Length >= MemberTokensMin
             select new Member(file.Index, member, starter.FindIn(member))).Where(HasOwnBody).OrderBy(one => one.Tokens, ByKinds).ToList();
         List<SyntaxKind> kinds = [];

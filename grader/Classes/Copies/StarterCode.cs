@@ -47,7 +47,11 @@ internal sealed partial class StarterCode
         return isStarter;
     }
 
-    private static List<SourceToken[]> MembersOf(SourceFile file) => PlainStyle.MembersOf(Padding.RemoveFrom([file])[0]);
+    private static List<SourceToken[]> MembersOf(SourceFile file)
+    {
+        var parsed = ParsedFile.Of(file);
+        return PlainStyle.MembersOf(parsed, PaddingFinder.Find([parsed]));
+    }
 
     // A signature, or the head of an 'if' or a loop, counts as a statement of its own.
     private static IEnumerable<ArraySegment<SourceToken>> StatementsOf(SourceToken[] member)

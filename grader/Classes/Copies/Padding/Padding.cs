@@ -1,49 +1,39 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Removes the statements that can't change what a program does, so that adding such statements can't hide a copy.</summary>
-/// <remarks>The <see cref="PaddingFinder"/> decides which statements these are. They are overwritten with spaces, and the file is parsed
-/// again. So the rules of the <see cref="PlainStyle"/> see the code as if it had never been padded, and each token keeps its position. For
-/// example, <c>int unused = 1 + Save();</c> becomes <c>Save();</c>.</remarks>
-internal static class Padding
+/// <summary>The statements of a program that can't change what it does, and so must not hide a copy.</summary>
+/// <remarks>The rules of the <see cref="PlainStyle"/> look at statements through this class, so that they see the code as if it had never
+/// been padded. For example, <c>if (a) { Log(a); F(); }</c> has only one statement in its body. Removing the padding from the syntax trees
+/// would be simpler, but parsing them again makes a large class about a tenth slower.</remarks>
+/// <param name="statements">The outermost statements that are padding, each with the calls and assignments in it that could matter. An
+/// <c>else</c>, or a method with an expression as its body, counts as a statement here.</param>
+internal sealed class Padding(Dictionary<SyntaxNode, List<SyntaxNode>> statements)
 {
-    /// <summary>Parses the files of one program without their padding. A method that only logs may be in any of the files.</summary>
-    public static ParsedFile[] RemoveFrom(IEnumerable<SourceFile> files)
-    {
-        ParsedFile[] parsed = [.. files.Select(ParsedFile.Of)];
-        var (padding, keptParts) = PaddingFinder.Find(parsed.Select(file => file.Root));
-        var byFile = padding.ToLookup(code => code.SyntaxTree);
-        return Array.ConvertAll(parsed, file => Without(byFile[file.Root.SyntaxTree], file, keptParts));
-    }
+    /// <summary>Returns what must be kept of padding, such as <c>Save()</c> in <c>int unused = 1 + Save();</c>. Returns null if the
+    /// statement is no padding.</summary>
+    public IReadOnlyList<SyntaxNode>? KeptPartsOf(SyntaxNode statement) => statements.GetValueOrDefault(statement);
 
-    private static ParsedFile Without(IEnumerable<SyntaxNode> padding, ParsedFile file, IReadOnlySet<SyntaxNode> keptParts)
-    {
-        if (!padding.Any()) return file;
-        char[] text = new char[file.Text.Length];
-        file.Text.CopyTo(0, text, 0, text.Length);
-        foreach (var code in padding) Erase(code, text, keptParts);
-        return file with { Root = ParsedFile.Parse(SourceText.From(new string(text))) };
-    }
+    /// <summary>Whether the statement is padding, of which nothing is kept.</summary>
+    public bool Hides(SyntaxNode statement) => KeptPartsOf(statement) is [];
 
-    // Erases only tokens, because the text between them may have one half of an '#if'.
-    private static void Erase(SyntaxNode code, char[] text, IReadOnlySet<SyntaxNode> keptParts)
-    {
-        List<SyntaxNodeOrToken> contents = [.. code.DescendantNodesAndTokens(node => !keptParts.Contains(node))
-            .Where(one => one.AsNode() is { } node ? keptParts.Contains(node) : !one.Span.IsEmpty)];
-        int parts = contents.Count(one => one.IsNode);
-        // The body of an 'if' or a loop, if it has no braces, must remain exactly one statement.
-        bool isBody = code is StatementSyntax && code.Parent is not (BlockSyntax or SwitchSectionSyntax or GlobalStatementSyntax);
-        if (isBody && parts > 1) return;
+    /// <summary>Lists the statements of which anything is kept.</summary>
+    public StatementSyntax[] Visible(IEnumerable<StatementSyntax> all) => [.. all.Where(statement => !Hides(statement))];
 
-        bool needsSemicolon = isBody && parts == 0;
-        foreach (var one in contents)
+    /// <summary>Returns the statement after <c>else</c>; null if there is none, or it is hidden.</summary>
+    public StatementSyntax? ElseOf(IfStatementSyntax choice) => choice.Else is { } clause && !Hides(clause) ? clause.Statement : null;
+
+    /// <summary>Returns the statement without the braces around it; null if these contain several statements, none, or a part of
+    /// padding.</summary>
+    public StatementSyntax? Only(StatementSyntax? statement)
+    {
+        while (statement is not null && KeptPartsOf(statement) is null)
         {
-            if (one.IsToken) text.AsSpan(one.SpanStart, one.Span.Length).Fill(' ');
-            if (one.IsToken && needsSemicolon) text[one.SpanStart] = ';';
-            needsSemicolon = one.IsNode;
+            if (statement is not BlockSyntax block) return statement;
+            statement = Visible(block.Statements) is [var only] ? only : null;
         }
+
+        return null;
     }
 }

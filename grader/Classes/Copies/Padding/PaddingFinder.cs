@@ -18,7 +18,7 @@ internal sealed class PaddingFinder
     private readonly Item _always = new();
 
     private readonly List<(SyntaxNode Node, Item Item, Item Outer)> _statements = [];
-    private readonly List<(SyntaxNode Node, Item Item)> _parts = [];
+    private readonly List<(SyntaxNode Node, Item Item, Item Outer)> _parts = [];
     private readonly List<(InvocationExpressionSyntax Node, Place Inside)> _calls = [];
     private readonly Dictionary<string, Function> _functions = [];
     private readonly CallResolver _resolver = new();
@@ -26,35 +26,58 @@ internal sealed class PaddingFinder
     // The latest local of each name, at the walk's position.
     private readonly Dictionary<string, Local> _locals = [];
 
-    /// <summary>Returns the outermost statements that are padding, and the parts that must stay if their statement is removed.</summary>
-    public static (List<SyntaxNode> Padding, HashSet<SyntaxNode> KeptParts) Find(IEnumerable<SyntaxNode> files)
+    /// <summary>Finds the padding in the files of one program. A method that only logs may be in any of them.</summary>
+    public static Padding Find(IEnumerable<ParsedFile> files)
     {
         var finder = new PaddingFinder();
-        foreach (var file in files) finder.Walk(file);
+        foreach (var file in files) finder.Walk(file.Root);
         finder.ConnectCalls();
         finder.Mark();
-        return (
-            [.. finder._statements.Where(one => !one.Item.IsKept && one.Outer.IsKept).Select(one => one.Node)],
-            [.. finder._parts.Where(part => part.Item.IsKept).Select(part => part.Node)]);
+        return finder.Sweep();
     }
 
     // Visits the nodes in the order of the text. Recursion would overflow the stack on a long chain of operators.
     private void Walk(SyntaxNode file)
     {
         _locals.Clear();
-        Stack<(SyntaxNode Node, Place Place)> pending = new([(file, new Place(_always, _always, new Function(name: "")))]);
-        while (pending.TryPop(out var next))
+        List<(SyntaxNode Node, Place Place)> pending = [(file, new Place(_always, _always, new Function(name: "")))];
+        while (pending is [.., var (node, place)])
         {
-            var inside = Visit(next.Node, next.Place);
-            if (next.Node is IdentifierNameSyntax or LiteralExpressionSyntax) continue;
-            if (next.Node is not ExpressionSyntax)
-            {
-                _resolver.Add(next.Node);
-                if (CallResolver.FunctionDeclaredBy(next.Node) is { } name) inside = inside with { Function = FunctionOf(name) };
-            }
+            pending.RemoveAt(pending.Count - 1);
+            int first = pending.Count;
+            AddChildren(node, node is ExpressionSyntax expression ? VisitExpression(expression, place) : Visit(node, place), pending);
+            pending.Reverse(first, pending.Count - first);
+        }
+    }
 
-            foreach (var child in next.Node.ChildNodesAndTokens().Reverse())
-                if (child.AsNode() is { } node) pending.Push((node, inside));
+    // Roslyn's general list of children is slow, so the most frequent nodes have cases of their own. A member's name is no child here,
+    // because it can't be that of a local.
+    private static void AddChildren(SyntaxNode node, Place inside, List<(SyntaxNode, Place)> pending)
+    {
+        switch (node)
+        {
+            case IdentifierNameSyntax or LiteralExpressionSyntax or MemberBindingExpressionSyntax or PredefinedTypeSyntax or ParameterSyntax
+                or UsingDirectiveSyntax:
+                break;
+            case MemberAccessExpressionSyntax access:
+                pending.Add((access.Expression, inside));
+                break;
+            case BinaryExpressionSyntax binary:
+                pending.AddRange((binary.Left, inside), (binary.Right, inside));
+                break;
+            case AssignmentExpressionSyntax assignment:
+                pending.AddRange((assignment.Left, inside), (assignment.Right, inside));
+                break;
+            case ExpressionStatementSyntax statement:
+                pending.Add((statement.Expression, inside));
+                break;
+            case InvocationExpressionSyntax call:
+                pending.Add((call.Expression, inside));
+                foreach (var argument in call.ArgumentList.Arguments) pending.Add((argument.Expression, inside));
+                break;
+            default:
+                foreach (var child in node.ChildNodes()) pending.Add((child, inside));
+                break;
         }
     }
 
@@ -74,15 +97,29 @@ internal sealed class PaddingFinder
         {
             if (item.IsKept) continue;
             item.IsKept = true;
-            item.Kept?.ForEach(pending.Push);
+            for (var edge = item.Edges; edge is not null; edge = edge.Next) pending.Push(edge.Kept);
         }
     }
 
-    // Adds the edges for one node, and returns the place of its children.
-    private Place Visit(SyntaxNode node, Place place) => node switch
+    private Padding Sweep()
     {
-        IdentifierNameSyntax name => Read(name, place),
-        ExpressionSyntax expression => VisitExpression(expression, place),
+        var padding = _statements.Where(one => !one.Item.IsKept && one.Outer.IsKept)
+            .ToDictionary(one => one.Node, _ => new List<SyntaxNode>());
+        foreach (var part in _parts.Where(one => one.Item.IsKept && !one.Outer.IsKept))
+            padding[part.Node.Ancestors().First(padding.ContainsKey)].Add(part.Node);
+        return new(padding);
+    }
+
+    // Adds the edges for a node that is no expression, and returns the place of its children.
+    private Place Visit(SyntaxNode node, Place place)
+    {
+        _resolver.Add(node);
+        var inside = VisitStatementOrVariable(node, place);
+        return CallResolver.FunctionDeclaredBy(node) is { } name ? inside with { Function = FunctionOf(name) } : inside;
+    }
+
+    private Place VisitStatementOrVariable(SyntaxNode node, Place place) => node switch
+    {
         LocalFunctionStatementSyntax local => Statement(local, place, IsVoid(local.ReturnType), isWhole: true),
         // The braces of a body belong to the statement or the function around them.
         BlockSyntax { Parent: not (BlockSyntax or SwitchSectionSyntax) } => place,
@@ -137,17 +174,16 @@ internal sealed class PaddingFinder
         return place;
     }
 
-    private Place Read(IdentifierNameSyntax name, Place place)
+    private Place Read(ExpressionSyntax name, Place place)
     {
-        bool isMember = name.Parent is MemberBindingExpressionSyntax || (name.Parent as MemberAccessExpressionSyntax)?.Name == name;
-        if (!isMember && LocalAt(name.Identifier.ValueText, name) is { } local) place.Owner.Keeps(local);
-        // The argument may be a function, as in 'peers.Select(Send)'.
-        if ((isMember ? name.Parent : name)!.Parent is ArgumentSyntax) KeepWith(FunctionOf(name.Identifier.ValueText), place);
-        return place;
+        if (name is IdentifierNameSyntax own && LocalAt(own.Identifier.ValueText, name) is { } local) place.Owner.Keeps(local);
+        // An argument may be a function, as in 'peers.Select(Send)'.
+        return name.Parent is ArgumentSyntax ? KeepWith(FunctionOf(name.LastName()!), place) : place;
     }
 
     private Place VisitExpression(ExpressionSyntax expression, Place place) => expression switch
     {
+        IdentifierNameSyntax or MemberAccessExpressionSyntax => Read(expression, place),
         InvocationExpressionSyntax call => Call(call, place),
         ObjectCreationExpressionSyntax creation => KeepWith(FunctionOf(creation.Type.LastName() ?? ""), Part(creation, place)),
         ImplicitObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: > 0 } or AwaitExpressionSyntax or ThrowExpressionSyntax =>
@@ -163,10 +199,12 @@ internal sealed class PaddingFinder
 
     private Place Part(ExpressionSyntax part, Place place)
     {
+        // Such a part is the whole statement.
+        if (part.Parent is ExpressionStatementSyntax) return place;
         var item = new Item();
-        _parts.Add((part, item));
+        _parts.Add((part, item, place.Owner));
         place.Owner.Keeps(item);
-        item.Keeps(part.Parent is ExpressionStatementSyntax ? place.Owner : place.Host);
+        item.Keeps(place.Host);
         return place with { Owner = item };
     }
 
@@ -217,11 +255,13 @@ internal sealed class PaddingFinder
     {
         public bool IsKept { get; set; }
 
-        // The items that are kept if this one is; null if there are none.
-        public List<Item>? Kept { get; private set; }
+        // A linked list of the items that are kept if this one is. Most items have only one or two.
+        public Edge? Edges { get; private set; }
 
-        public void Keeps(Item other) => (Kept ??= []).Add(other);
+        public void Keeps(Item other) => Edges = new(other, Next: Edges);
     }
+
+    private sealed record Edge(Item Kept, Edge? Next);
 
     // All functions of one name. It is kept if one of them has an effect.
     private sealed class Function(string name) : Item

@@ -1,13 +1,14 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Classes;
 
 /// <summary>Some code on its way into the <see cref="PlainStyle"/>: a token, a node that still needs restyling, or other parts.</summary>
 /// <remarks>The default is no code, and so is a null node. A token that a rule adds has no text and no position. A rule must
 /// not put nodes into a new <see cref="SyntaxList{TNode}"/>, because that copies them without their positions.</remarks>
-/// <param name="Content">A token's text, a <see cref="SyntaxNode"/>, an array of parts, a function that returns a part, or a
-/// <see cref="SeparateMember"/>.</param>
+/// <param name="Content">A token's text, a <see cref="SyntaxNode"/>, an array of parts, a list of statements, a function that returns a
+/// part, or a <see cref="SeparateMember"/>.</param>
 /// <param name="Kind">The kind of a token; otherwise <c>None</c>.</param>
 /// <param name="Position">Where a token begins in its file; -1 if the file doesn't have it.</param>
 internal readonly record struct Part(object? Content, SyntaxKind Kind = SyntaxKind.None, int Position = -1)
@@ -19,6 +20,9 @@ internal readonly record struct Part(object? Content, SyntaxKind Kind = SyntaxKi
     public static implicit operator Part(SyntaxKind kind) => new(Content: null, kind);
 
     public static Part Join(params Part[] parts) => new(parts);
+
+    /// <summary>Returns consecutive statements, which are restyled together.</summary>
+    public static Part Statements(IReadOnlyList<StatementSyntax> statements) => new(statements);
 
     /// <summary>Defers a rule that calls itself, because a long chain of operators would otherwise overflow the stack.</summary>
     public static Part Later(Func<Part> rule) => new(rule);

@@ -15,7 +15,7 @@ internal static class PlainExpressions
 
     private static readonly Part Nothing = Join(NewKeyword, InParentheses());
 
-    public static Part Restyle(ExpressionSyntax expression) => expression.Bare() switch
+    public static Part Restyle(ExpressionSyntax expression, Padding padding) => expression.Bare() switch
     {
         // Names. The dots are left out, so that all names in 'a.b?.c' merge into one.
         SimpleNameSyntax name => name.Identifier,
@@ -30,7 +30,7 @@ internal static class PlainExpressions
             Replace(variables, IdentifierToken),
 
         InvocationExpressionSyntax call => Call(call),
-        AnonymousFunctionExpressionSyntax lambda => Lambda(lambda),
+        AnonymousFunctionExpressionSyntax lambda => Lambda(lambda, padding),
         DefaultExpressionSyntax value => value.Keyword,
         ConditionalExpressionSyntax choice =>
             PlainConditions.Simplify(choice.Condition, choice.WhenTrue, choice.WhenFalse) ?? choice.Children(),
@@ -88,10 +88,10 @@ internal static class PlainExpressions
         _ => Join(call.Expression, call.ArgumentList),
     };
 
-    private static Part Lambda(AnonymousFunctionExpressionSyntax lambda)
+    private static Part Lambda(AnonymousFunctionExpressionSyntax lambda, Padding padding)
     {
         var parameters = PlainMembers.ParametersOf(lambda);
-        var body = lambda.Block.Only() switch
+        var body = padding.Only(lambda.Block) switch
         {
             ReturnStatementSyntax only => only.Expression,
             ExpressionStatementSyntax only => only.Expression,

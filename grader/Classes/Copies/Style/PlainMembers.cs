@@ -12,16 +12,16 @@ internal static class PlainMembers
 {
     /// <summary>Restyles a file. A sample on a page may have statements outside any method.</summary>
     public static Part Restyle(CompilationUnitSyntax file) => Join(
-        PlainStatements.Restyle([.. file.Members.OfType<GlobalStatementSyntax>().Select(global => global.Statement)]),
+        Statements([.. file.Members.OfType<GlobalStatementSyntax>().Select(global => global.Statement)]),
         Join([.. file.Members]));
 
-    public static Part Restyle(MemberDeclarationSyntax member) => member switch
+    public static Part Restyle(MemberDeclarationSyntax member, Padding padding) => member switch
     {
         BaseNamespaceDeclarationSyntax space => Join([.. space.Members]),
         TypeDeclarationSyntax type => Join([.. type.Members]),
         BaseFieldDeclarationSyntax fields =>
             Join([.. fields.Declaration.Variables.Select(one => Member(PlainStatements.Declare(one.Identifier, one.Initializer)))]),
-        ConstructorDeclarationSyntax constructor => Constructor(constructor),
+        ConstructorDeclarationSyntax constructor => Constructor(constructor, padding),
         BaseMethodDeclarationSyntax method => Function(
             method is MethodDeclarationSyntax named ? named.Identifier : OperatorKeyword,
             method.ParameterList,
@@ -40,7 +40,7 @@ internal static class PlainMembers
     /// <summary>Writes <c>x => y</c> and <c>(int x) => { return y; }</c> as <c>( x ) => y ; }</c>.</summary>
     public static Part Lambda(IEnumerable<ParameterSyntax> parameters, SyntaxNode body) => Lambda(parameters, body switch
     {
-        BlockSyntax block => PlainStatements.Restyle(block.Statements),
+        BlockSyntax block => Statements(block.Statements),
         ArrowExpressionClauseSyntax arrow => PlainStatements.ExpressionBody(arrow.Expression),
         _ => PlainStatements.ExpressionBody((ExpressionSyntax)body),
     });
@@ -61,18 +61,18 @@ internal static class PlainMembers
 
     // A primary constructor moves the parameters to the head of the type, and the assignments to the initializers of the fields. So the
     // parameters are left out, and the assignments at the beginning are members of their own.
-    private static Part Constructor(ConstructorDeclarationSyntax constructor)
+    private static Part Constructor(ConstructorDeclarationSyntax constructor, Padding padding)
     {
         if (constructor.ExpressionBody?.Expression is AssignmentExpressionSyntax only) return Initializer(only);
         if (constructor.Body is not { } body) return Function(name: default, parameters: null, constructor.ExpressionBody);
 
-        Part[] initializers = [.. body.Statements
-            .Select(one => (one as ExpressionStatementSyntax)?.Expression as AssignmentExpressionSyntax)
+        var statements = padding.Visible(body.Statements);
+        Part[] initializers = [.. statements
+            .Select(one => (padding.Only(one) as ExpressionStatementSyntax)?.Expression as AssignmentExpressionSyntax)
             .TakeWhile(assignment => assignment is not null).Select(assignment => Initializer(assignment!))];
-        if (initializers.Length == body.Statements.Count) return Join(initializers);
+        if (initializers.Length == statements.Length) return Join(initializers);
 
-        var rest = PlainStatements.Restyle([.. body.Statements.Skip(initializers.Length)]);
-        return Join([.. initializers, Member(Lambda([], rest))]);
+        return Join([.. initializers, Member(Lambda([], Statements(statements[initializers.Length..])))]);
 
         static Part Initializer(AssignmentExpressionSyntax assignment) => Member(PlainStatements.ExpressionBody(assignment));
     }

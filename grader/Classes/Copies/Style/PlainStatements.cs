@@ -8,10 +8,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Has the rules of the <see cref="PlainStyle"/> for statements.</summary>
 /// <remarks>Every choice is written as <c>if condition { ... }</c>, whether it was a <c>switch</c> or a <c>?:</c>. The statements of an
 /// <c>else</c> simply follow, because an editor removes an <c>else</c> after a <c>return</c>. A declaration is an assignment.</remarks>
-internal static class PlainStatements
+internal sealed class PlainStatements(Padding padding)
 {
     /// <summary>Restyles consecutive statements.</summary>
-    public static Part Restyle(IReadOnlyList<StatementSyntax> statements)
+    public Part Restyle(IReadOnlyList<StatementSyntax> statements)
     {
         var flat = Flatten(statements);
         var parts = new Part[flat.Count];
@@ -19,6 +19,12 @@ internal static class PlainStatements
         // Going backward, a whole chain such as 'if (a) return false; if (b) return false; return c;' becomes one 'return'.
         for (int i = flat.Count - 1; i >= 0; i--)
         {
+            if (padding.KeptPartsOf(flat[i]) is { } kept)
+            {
+                (parts[i], next) = (Join([.. kept.Select(Evaluate)]), null);
+                continue;
+            }
+
             var merged = flat[i] is IfStatementSyntax choice && next is not null ? Merge(choice, next) : null;
             if (merged is not null) parts[i + 1] = default;
             next = merged ?? OutcomeOf(flat[i]);
@@ -39,23 +45,29 @@ internal static class PlainStatements
         var value => Write(new(name, value)),
     };
 
-    // Removes the nesting that is a matter of style: that of plain blocks, 'else' and 'using'.
-    private static List<StatementSyntax> Flatten(IReadOnlyList<StatementSyntax> statements)
+    // Removes the nesting that is a matter of style: that of plain blocks, 'else' and 'using'. Also removes hidden padding.
+    private List<StatementSyntax> Flatten(IReadOnlyList<StatementSyntax> statements)
     {
         List<StatementSyntax> flat = [];
         Stack<StatementSyntax> pending = new(statements.Reverse());
         while (pending.TryPop(out var statement))
         {
+            if (padding.KeptPartsOf(statement) is { } kept)
+            {
+                if (kept.Count > 0) flat.Add(statement);
+                continue;
+            }
+
             if (statement is not (BlockSyntax or EmptyStatementSyntax)) flat.Add(statement);
             if (statement is BlockSyntax block) foreach (var inner in block.Statements.Reverse()) pending.Push(inner);
-            else if (statement is IfStatementSyntax { Else: { } otherwise }) pending.Push(otherwise.Statement);
+            else if (statement is IfStatementSyntax choice && padding.ElseOf(choice) is { } otherwise) pending.Push(otherwise);
             else if (statement is UsingStatementSyntax scope) pending.Push(scope.Statement);
         }
 
         return flat;
     }
 
-    private static Part Restyle(StatementSyntax statement) => statement switch
+    private Part Restyle(StatementSyntax statement) => statement switch
     {
         ExpressionStatementSyntax plain => Evaluate(plain.Expression),
         LocalDeclarationStatementSyntax { UsingKeyword.RawKind: 0 } locals => Join([.. locals.Declaration.Variables.Select(Local)]),
@@ -72,7 +84,7 @@ internal static class PlainStatements
         _ => statement.Children(),
     };
 
-    private static Part Evaluate(ExpressionSyntax expression) => Join(expression, SemicolonToken);
+    private static Part Evaluate(SyntaxNode expression) => Join(expression, SemicolonToken);
 
     private static Part Using(VariableDeclarationSyntax? declaration, ExpressionSyntax? value) =>
         Join(UsingKeyword, value ?? declaration?.Variables.FirstOrDefault()?.Initializer?.Value, SemicolonToken);
@@ -83,9 +95,9 @@ internal static class PlainStatements
             ? default
             : Declare(local.Identifier, local.Initializer);
 
-    private static Part If(IfStatementSyntax choice)
+    private Part If(IfStatementSyntax choice)
     {
-        if (choice is { Else: null } && choice.Statement.Only() is ExpressionStatementSyntax { Expression: var only }
+        if (padding.ElseOf(choice) is null && padding.Only(choice.Statement) is ExpressionStatementSyntax { Expression: var only }
             && PlainConditions.NullTestIn(choice.Condition) is var (variable, isNull))
         {
             // These are 'x?.F();' and 'x ??= y;'.
@@ -96,14 +108,14 @@ internal static class PlainStatements
 
         // 'if (a) { if (b) ... }' is 'if (a && b) ...'.
         List<Part> conditions = [choice.Condition];
-        while (choice.Else is null && choice.Statement.Only() is IfStatementSyntax { Else: null } inner)
+        while (padding.ElseOf(choice) is null && padding.Only(choice.Statement) is IfStatementSyntax inner && padding.ElseOf(inner) is null)
             conditions.Add((choice = inner).Condition);
         return Join(IfKeyword, Separated(AmpersandAmpersandToken, conditions), choice.Statement);
     }
 
     private static Part If(Part condition, Part statements) => Join(IfKeyword, condition, OpenBraceToken, statements, CloseBraceToken);
 
-    private static Part Switch(SwitchStatementSyntax choice)
+    private Part Switch(SwitchStatementSyntax choice)
     {
         Part subject = choice.Expression;
         List<Part> cases = [];
@@ -111,7 +123,7 @@ internal static class PlainStatements
         foreach (var section in choice.Sections)
         {
             var statements = WithoutBreak(section);
-            var body = Later(() => Restyle(statements));
+            var body = Statements(statements);
             if (section.Labels.Any(DefaultSwitchLabel))
             {
                 otherwise = body;
@@ -125,9 +137,10 @@ internal static class PlainStatements
 
         return Join([.. cases, otherwise]);
 
-        static StatementSyntax[] WithoutBreak(SwitchSectionSyntax section)
+        StatementSyntax[] WithoutBreak(SwitchSectionSyntax section)
         {
-            var all = section.Statements is [BlockSyntax block] ? block.Statements : section.Statements;
+            var all = padding.Visible(section.Statements);
+            if (all is [BlockSyntax block]) all = padding.Visible(block.Statements);
             return [.. all.SkipLast(all is [.., BreakStatementSyntax] ? 1 : 0)];
         }
 
@@ -151,13 +164,13 @@ internal static class PlainStatements
             : null;
 
     // Returns the one statement that an editor would make of an 'if' and the statement after it; null if it would keep both values.
-    private static Outcome? Merge(IfStatementSyntax choice, Outcome next)
+    private Outcome? Merge(IfStatementSyntax choice, Outcome next)
     {
-        if (OutcomeOf(choice.Statement.Only()) is not { } first) return null;
+        if (OutcomeOf(padding.Only(choice.Statement)) is not { } first) return null;
         bool areAlternatives = (first.Variable?.AsExpression(), next.Variable?.AsExpression()) switch
         {
             (null, null) => true,
-            ({ } one, { } other) => choice.Else?.Statement.Only() is not null && one.IsSameAs(other),
+            ({ } one, { } other) => padding.Only(padding.ElseOf(choice)) is not null && one.IsSameAs(other),
             _ => false,
         };
         return areAlternatives && PlainConditions.Simplify(choice.Condition, first.Value, next.Value) is { } value

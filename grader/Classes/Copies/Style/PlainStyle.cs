@@ -16,10 +16,11 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal static class PlainStyle
 {
-    /// <summary>Returns the tokens of each member of a file, such as a method, or a field with its first value.</summary>
+    /// <summary>Returns the tokens of each member of a file, such as a method, or a field with its first value, without padding.</summary>
     /// <remarks>If the file has syntax errors, only the tokens that the parser skips are missing.</remarks>
-    public static List<SourceToken[]> MembersOf(ParsedFile file)
+    public static List<SourceToken[]> MembersOf(ParsedFile file, Padding padding)
     {
+        var statementRules = new PlainStatements(padding);
         List<SourceToken[]> members = [];
         List<SourceToken> tokens = [];
         Queue<Part> waiting = new([file.Root]);
@@ -30,10 +31,11 @@ internal static class PlainStyle
             while (pending.TryPop(out var part))
             {
                 if (part.Kind != None) Append(tokens, part, file.Text);
-                else if (part.Content is SyntaxNode node) pending.Push(Restyle(node));
+                else if (part.Content is SyntaxNode node) pending.Push(Restyle(node, padding));
                 else if (part.Content is Func<Part> rule) pending.Push(rule());
                 else if (part.Content is SeparateMember separate) waiting.Enqueue(separate.Code);
                 else if (part.Content is Part[] parts) for (int i = parts.Length - 1; i >= 0; i--) pending.Push(parts[i]);
+                else if (part.Content is IReadOnlyList<StatementSyntax> statements) pending.Push(statementRules.Restyle(statements));
             }
 
             if (tokens.Count > 0) members.Add([.. tokens]);
@@ -43,11 +45,11 @@ internal static class PlainStyle
         return members;
     }
 
-    private static Part Restyle(SyntaxNode node) => node switch
+    private static Part Restyle(SyntaxNode node, Padding padding) => node switch
     {
-        ExpressionSyntax expression => PlainExpressions.Restyle(expression),
-        StatementSyntax statement => Part.Join(OpenBraceToken, PlainStatements.Restyle([statement]), CloseBraceToken),
-        MemberDeclarationSyntax member => PlainMembers.Restyle(member),
+        ExpressionSyntax expression => PlainExpressions.Restyle(expression, padding),
+        StatementSyntax statement => Part.Join(OpenBraceToken, Part.Statements([statement]), CloseBraceToken),
+        MemberDeclarationSyntax member => padding.Hides(member) ? default : PlainMembers.Restyle(member, padding),
         CompilationUnitSyntax file => PlainMembers.Restyle(file),
         ArgumentSyntax argument => Part.Join(argument.RefKindKeyword, argument.Expression),
         AnonymousObjectMemberDeclaratorSyntax member => member.Expression,

@@ -38,13 +38,6 @@ internal static class SyntaxShapes
     /// <summary>Returns the bare expression of a part; null if the part is anything else.</summary>
     public static ExpressionSyntax? AsExpression(this Part part) => (part.Content as ExpressionSyntax)?.Bare();
 
-    /// <summary>Returns the statement without the braces around it; null if these contain several statements, or none.</summary>
-    public static StatementSyntax? Only(this StatementSyntax? statement)
-    {
-        while (statement is BlockSyntax block) statement = block.Statements is [var only] ? only : null;
-        return statement;
-    }
-
     /// <summary>Returns the last name of a variable, method or type, such as <c>Max</c> for <c>Math.Max</c>; otherwise null.</summary>
     public static string? LastName(this ExpressionSyntax expression) => expression switch
     {

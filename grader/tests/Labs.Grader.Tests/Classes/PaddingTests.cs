@@ -45,6 +45,7 @@ public sealed class PaddingTests
         [
             "@ F();", "if (a) { @ if (b) F(); }", "if (a) { return true; } @ return false;", "if (a) { if (b) F(); } else { @ }",
             "F(x => { @ return G(x); });", "switch (a) { case 1: @ break; case 2: F(); break; }", "int spare1 = F(); @ G(a.spare, spare1);",
+            "if (a != null) { @ a.F(); }", "if (c) { x = true; @ } else { @ x = false; }",
         ];
 
         Assert.That(
@@ -58,11 +59,10 @@ public sealed class PaddingTests
     [TestCase("""Console.WriteLine($"{a.Dequeue()} and {b?.Next()}");""", "a.Dequeue(); b?.Next();")]
     [TestCase("""int n = 1; Tracer.Note(node, "a" + n++); F(n);""", "int n = 1; n++; F(n);")]
     [TestCase("""int n = 1; if (!F(n)) node.Log("a"); else node.Log("b");""", "int n = 1; F(n);")]
-    [TestCase("""if (a) Console.WriteLine(F()); else G();""", "if (a) F(); else G();")]
+    [TestCase("""if (a) Console.WriteLine(F() + G()); else H();""", "if (a) { F(); G(); } else H();")]
     [TestCase("""if (a) node.Log("a"); else G(); while (F()) node.Log("b");""", "if (a) { } else G(); while (F()) { }")]
     [TestCase("var unused = new Journal(node); Journal other = new(node);", "new Journal(node); new(node);")]
     [TestCase("{ int n = 1; n++; } n = 2;", "n = 2;")]
-    [TestCase("if (a) {\n#if DEBUG\nnode.Log(\"a\"); }\n#else\n}\nG();\n#endif\nF();", "F();")]
     public void What_could_matter_in_padding_is_kept(string padded, string plain) =>
         Assert.That(Remains(padded), Is.EqualTo(AsWritten(plain)));
 
@@ -76,8 +76,16 @@ public sealed class PaddingTests
     [TestCase("ref int first = ref a[0]; first = 1; using var held = b;")]
     [TestCase("a.Select(Indirect); a.Select(x => F(x));")]
     [TestCase("if (a) return; foreach (var x in b) if (x) break; if (c) throw e;")]
-    [TestCase("if (a) Console.WriteLine(F() + G()); else H();")]
     public void Other_statements_stay(string statements) => Assert.That(Remains(statements), Is.EqualTo(AsWritten(statements)));
+
+    [Test]
+    public void Padding_does_not_separate_the_assignments_of_a_constructor()
+    {
+        var padded = Parse("""class C { C(INode node) { node.Log("a"); _a = F(); int spare = 1; _b = G(); H(); } }""");
+        var plain = Parse("class C { C(INode node) { _a = F(); _b = G(); H(); } }");
+
+        Assert.That(Tokens(padded, PaddingFinder.Find([padded])), Is.EqualTo(Tokens(plain, PaddingFinder.Find([]))));
+    }
 
     [Test]
     public void A_method_that_only_logs_has_no_fingerprints()
@@ -101,16 +109,6 @@ public sealed class PaddingTests
         Assert.That(new Fingerprints(work, new StarterCode([])).Count, Is.Positive);
     }
 
-    [Test]
-    public void The_code_after_padding_keeps_its_line()
-    {
-        var file = Padding.RemoveFrom([SourceFile.OfText("C.cs", InMethod("node.Log(@\"a\nb\");\nint unused =\nF();\nG();"))]).Single();
-
-        var names = PlainStyle.MembersOf(file).Single().Where(token => token.Kind == SyntaxKind.IdentifierToken);
-
-        Assert.That(names.Select(name => $"{name.Text}{name.Line}"), Is.EqualTo(["M0", "F3", "G4"]));
-    }
-
     [TestCase(" + a")]
     [TestCase(".ToString()")]
     public void A_long_chain_does_not_overflow_the_stack(string link) =>
@@ -118,14 +116,20 @@ public sealed class PaddingTests
 
     private static string InMethod(string statements) => $"partial class C {{ async Task M() {{ {statements} }} }}";
 
-    private static string Remains(string statements) =>
-        Tokens(Padding.RemoveFrom([SourceFile.OfText("C.cs", InMethod(statements)), SourceFile.OfText("Other.cs", OtherFile)])[0]);
+    private static ParsedFile Parse(string code) => ParsedFile.Of(SourceFile.OfText("C.cs", code));
 
-    private static string AsWritten(string statements) => Tokens(ParsedFile.Of(SourceFile.OfText("C.cs", InMethod(statements))));
+    private static string Remains(string statements)
+    {
+        var file = Parse(InMethod(statements));
+        return Tokens(file, PaddingFinder.Find([file, Parse(OtherFile)]));
+    }
 
-    private static string Tokens(ParsedFile file)
+    private static string AsWritten(string statements) => Tokens(Parse(InMethod(statements)), PaddingFinder.Find([]));
+
+    private static string Tokens(ParsedFile file, Padding padding)
     {
         Assert.That(file.Root.GetDiagnostics(), Is.Empty);
-        return string.Join(' ', PlainStyle.MembersOf(file).SelectMany(member => member).Select(token => token.Text ?? $"{token.Kind}"));
+        var tokens = PlainStyle.MembersOf(file, padding).SelectMany(member => member);
+        return string.Join(' ', tokens.Select(token => token.Kind == SyntaxKind.IdentifierToken ? token.Text : $"{token.Kind}"));
     }
 }

@@ -151,7 +151,9 @@ public sealed class PlainStyleTests
         Assert.That(files.Select(Tokens), Is.All.EqualTo(Tokens(files.First())));
     }
 
-    private static List<SourceToken[]> MembersOf(string file) => PlainStyle.MembersOf(ParsedFile.Of(SourceFile.OfText("C.cs", file)));
+    // Nothing counts as padding here, so that two cases can't be equal just because both were left out.
+    private static List<SourceToken[]> MembersOf(string file) =>
+        PlainStyle.MembersOf(ParsedFile.Of(SourceFile.OfText("C.cs", file)), PaddingFinder.Find([]));
 
     // Writes each member with 'n' for a name and '0' for a number.
     private static string[] Tokens(string file) =>
