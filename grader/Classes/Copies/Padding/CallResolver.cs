@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Guesses whether a call goes to a student's own function or to a library, and whether a library's method has an effect.</summary>
+/// <summary>Guesses whether a call goes to a student's own function or to a library, and whether the library's method matters.</summary>
 /// <remarks>Compiling a whole class would take too long, so this goes by names, and by the types that declarations spell out. The name of
 /// the method alone would not do: in <c>void Save() => node.Persister.Save(state);</c>, the call is no recursion. In doubt, a call has an
 /// effect.</remarks>
