@@ -89,7 +89,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     // have left without them.
     private CachedResult GetOrGrade(ClassSubmission submission, SubmittedVersion version, ResultCache cache)
     {
-        new GradedSources(results.Layout).Save(submission.Name, version);
+        new StoredSources(results.Layout).Save(submission.Name, version);
         return cache.GetOrGrade(version);
     }
 

@@ -48,7 +48,7 @@ internal sealed class ComparedClass(LabCatalog catalog, Lab lab, StarterCode sta
         // A team has a row for each member. The cell is empty for a student without a submission.
         var submissions = columns.Rows.Where(row => NameIn(row).Length > 0).ToLookup(NameIn);
         var results = new ResultsFolder(folder);
-        var sources = new GradedSources(results.Layout);
+        var sources = new StoredSources(results.Layout);
         var formerNames = FindFormerNames(results, submissions.SelectMany(rows => rows).ToLookup(row => StudentIn(row).Login, NameIn));
         foreach (var rows in submissions)
         {
@@ -159,7 +159,7 @@ internal sealed class ComparedClass(LabCatalog catalog, Lab lab, StarterCode sta
         // 'name' is null unless it was stored with the sources.
         public string Describe(string? name)
         {
-            name ??= Commit is null ? SubmittedVersion.NameWithHash(Submission, Hash) : GradedSources.NameOfCommit(Commit);
+            name ??= Commit is null ? SubmittedVersion.NameWithHash(Submission, Hash) : StoredSources.NameOfCommit(Commit);
             return Counts ? $"{name} (in the gradebook)" : name;
         }
     }

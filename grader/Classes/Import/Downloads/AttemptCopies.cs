@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>The instructor may download a class's submissions several times. The next download may have only a student's latest attempt, but
 /// an earlier attempt may deserve to count, for example because it was on time.</para>
-/// <para>The sources are kept twice: in a record (<see cref="GradedSources"/>), and in a folder named <c>NAME~HASH</c> for people and for
+/// <para>The sources are kept twice: in a record (<see cref="StoredSources"/>), and in a folder named <c>NAME~HASH</c> for people and for
 /// the commands that replay a failure. The folder is read only if an earlier release has left no record, and only if it has the
 /// hash.</para>
 /// </remarks>
@@ -16,7 +16,7 @@ namespace Labs.Grader.Classes;
 /// If it is null, no copy can be read.</param>
 internal sealed class AttemptCopies(ResultsLayout layout, SourceInspector? inspector)
 {
-    private readonly GradedSources _records = new(layout);
+    private readonly StoredSources _records = new(layout);
     private readonly ConcurrentDictionary<(string Submission, string Hash), (string Name, InspectedSources? Sources)> _readAttempts = new();
 
     private UserPath Folder => layout.Copies.Folder;

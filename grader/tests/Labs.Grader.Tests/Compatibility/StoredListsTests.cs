@@ -43,7 +43,7 @@ public sealed class StoredListsTests
         foreach (string copy in Directory.GetDirectories($"{folder.Path}/results/submissions")) Folders.Delete(copy);
         string hash = SampleGradebook.Column(folder.Read("results/gradebook.csv"), "submission_hash")[1];
 
-        var stored = new GradedSources(new ResultsLayout($"{folder.Path}/results")).Read("rothana_11", hash);
+        var stored = new StoredSources(new ResultsLayout($"{folder.Path}/results")).Read("rothana_11", hash);
 
         Assert.That(stored?.Files.Select(file => file.Path), Is.EqualTo(["kv-server/src/Hasty.cs"]));
     }

@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <para>A version is identified by the hash of its files, which covers their names. A student may use names that a file system refuses,
 /// such as <c>Why?.cs</c>. So each version is stored as one JSON file, <c>SUBMISSION~HASH.json</c>, and not as a folder.</para>
 /// </remarks>
-internal sealed class GradedSources(ResultsLayout layout)
+internal sealed class StoredSources(ResultsLayout layout)
 {
     private const string Schema = "labs-version/1";
     private const int HashDigits = 16;
