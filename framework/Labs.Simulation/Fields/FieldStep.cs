@@ -22,6 +22,10 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <remarks>If not, the step was only placed at a nearby event. For example, a timer's callback may run without any event.</remarks>
     public bool IsOfEvent { get; init; }
 
+    /// <summary>Whether <see cref="Event"/> began a nested call that has returned before the step, so that the step belongs to the code
+    /// around that call.</summary>
+    public bool IsAfterCall { get; init; }
+
     /// <summary>Which start of the node the step belongs to, counted from 1.</summary>
     public int Incarnation { get; init; }
 
@@ -31,6 +35,17 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <summary>The log index of the last Raft snapshot that the node's state machine has restored since the node's start; 0 if there is
     /// none.</summary>
     public int Restored { get; init; }
+
+    /// <summary>If the step's code runs because the suite is passing it the entry or snapshot of <see cref="Applied"/>, the method to which
+    /// the suite passes it; otherwise <see langword="null"/>. <see cref="Method"/> may be one that this method has called.</summary>
+    public string? DeliveredTo { get; init; }
+
+    /// <summary>In such a step, the number of the note about the entry's proposal or the snapshot's arrival; otherwise, or if the trace
+    /// has no such note, 0.</summary>
+    public int Origin { get; init; }
+
+    /// <summary>In such a step, the numbers of the events in which its code calls the suite; otherwise empty.</summary>
+    public IReadOnlyList<int> SuiteCalls { get; init; } = [];
 
     /// <summary>Whether the step covers the node's whole start-up. After a restart, its changes are relative to the state at the
     /// crash.</summary>

@@ -35,6 +35,8 @@ internal sealed class RunningCode
         _arguments.Clear();
     }
 
+    public void EndCall() => Method = null;
+
     public void AddArgument(object? value) => _arguments.Add(value);
 
     /// <summary>Formats the arguments of <see cref="Method"/>; null if there is no method, or if an argument can't be formatted.</summary>

@@ -34,7 +34,10 @@ internal sealed class StepPlacer(RenumberedEvents events)
         {
             Event = number,
             IsOfEvent = startingEvent?.Id == number,
+            IsAfterCall = events.Find(recorded.EndedCall)?.Id == number,
             Source = step.Source ?? RepresentativeLine(eventsOfStep),
+            Origin = events.Find(step.Origin)?.Id ?? Trace.NoEvent,
+            SuiteCalls = [.. step.SuiteCalls.Select(events.Find).OfType<TraceEvent>().Select(call => call.Id)],
         };
     }
 
@@ -93,4 +96,5 @@ internal sealed class StepPlacer(RenumberedEvents events)
 /// <param name="FirstEvent">The first event of the step's turn.</param>
 /// <param name="NextEvent">The first event after the step.</param>
 /// <param name="Cause">The event that caused the step's turn.</param>
-internal sealed record RecordedStep(FieldStep Step, int FirstEvent, int NextEvent, int Cause);
+/// <param name="EndedCall">The Enter event of the last call that is known to have returned before the step; 0 if there is none.</param>
+internal sealed record RecordedStep(FieldStep Step, int FirstEvent, int NextEvent, int Cause, int EndedCall);

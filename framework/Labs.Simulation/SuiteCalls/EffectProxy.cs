@@ -26,19 +26,21 @@ internal class EffectProxy<TContract> : DispatchProxy
 
     private static readonly MethodInfo? NonVoidMethod = Methods.FirstOrDefault(m => m.ReturnType != typeof(void));
 
-    // DispatchProxy needs a parameterless constructor, so Wrap sets these two fields.
+    // DispatchProxy needs a parameterless constructor, so Wrap sets these fields.
     private Incarnation _owner = null!;
     private TContract _target = null!;
+    private Func<string, IReadOnlyList<string>, string>? _describe;
 
     /// <summary>Returns the proxy that the student's code gets in place of the suite's object, <paramref name="target"/>.</summary>
     /// <param name="owner">The life of the node, from a start to the next crash, that makes the calls.</param>
-    public static TContract Wrap(Incarnation owner, TContract target)
+    /// <param name="describe">Words a call for the trace; null for the method's name and arguments.</param>
+    public static TContract Wrap(Incarnation owner, TContract target, Func<string, IReadOnlyList<string>, string>? describe)
     {
         if (NonVoidMethod is not null)
             throw new SetupException($"{typeof(TContract).Name}.{NonVoidMethod.Name} returns a value, but an effect must return void.");
         var proxy = Create<TContract, EffectProxy<TContract>>();
         var effects = (EffectProxy<TContract>)(object)proxy;
-        (effects._owner, effects._target) = (owner, target);
+        (effects._owner, effects._target, effects._describe) = (owner, target, describe);
         return proxy;
     }
 
@@ -59,10 +61,12 @@ internal class EffectProxy<TContract> : DispatchProxy
         int outerCause = trace.Causes.Current;
         if (_owner.Kernel.IsTraced)
         {
-            string text = $"{targetMethod!.Name}({BoxedValues.Describe(copies)})";
+            string text = _describe?.Invoke(targetMethod!.Name, Array.ConvertAll(copies, copy => BoxedValues.Describe([copy])))
+                ?? $"{targetMethod!.Name}({BoxedValues.Describe(copies)})";
             // The student's source line that made the call.
             var origin = _owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin();
             trace.Causes.Current = _owner.Record(EventKind.Call, text, origin, static call => call with { Value = call.Text });
+            _owner.Kernel.FieldRecorder?.AddSuiteCall(trace.Causes.Current);
         }
 
         // SuiteCode.Run doesn't throw. An exception from the suite's method, such as a failed check, ends the run instead.

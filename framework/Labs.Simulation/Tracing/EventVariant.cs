@@ -120,4 +120,15 @@ public enum EventVariant
 
     /// <summary>A wall clock jumps to an earlier time.</summary>
     Backward,
+
+    /// <summary>A note says that a node has proposed an entry of a replicated log.</summary>
+    Proposal,
+
+    /// <summary>A note says that a node has made a snapshot. <c>Type</c> is its index, <c>Value</c> its text, and <c>Content</c> its
+    /// hash.</summary>
+    SnapshotMade,
+
+    /// <summary>A note says that a node's service gets a snapshot. <c>Type</c> is its index, <c>Content</c> its hash, and <c>WrittenIn</c>
+    /// the note of a snapshot that was made with these bytes or, failing that, at this index.</summary>
+    SnapshotArrives,
 }

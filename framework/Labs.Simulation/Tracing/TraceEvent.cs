@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 /// Send, Receive, Lost, ...      the message, or why lost    the request's type   the request's Send      at Send, the timeout
 /// Save                          the saved state             its type
 /// Call (a node calls the suite) the call's text             a protocol's value
-/// Enter (a method is called)    the call's text             the method
+/// Enter (a method is called)    the call's text             the method                                   its last event, if known
 /// Exit (a method returns)       the result                  the method                                   how long it took
 /// Throw                                                     the exception
 /// Deviates (a fault or delay)   the deviation's key         its kind
@@ -88,7 +88,8 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
 
     /// <summary>The number of the event that wrote what this one reads; 0 if there is none.</summary>
     /// <remarks>For a read or a rename of a shared file, it is the file's last change. Some labs' tests provide a storage server. For a
-    /// request that arrives there, it is the arrival of the request that wrote the value.</remarks>
+    /// request that arrives there, it is the arrival of the request that wrote the value. For a snapshot, see
+    /// <see cref="EventVariant.SnapshotArrives"/>.</remarks>
     public int WrittenIn { get; init; }
 
     /// <summary>For a message, the node at the other end.</summary>
@@ -100,7 +101,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The size of a message that is sent, in bytes.</summary>
     public long Size { get; init; }
 
-    /// <summary>A hash of the content of a sent message, by which equal messages can be recognized.</summary>
+    /// <summary>A hash of the content of a sent message or a snapshot, by which equal ones can be recognized.</summary>
     public ulong Content { get; init; }
 
     /// <summary>The node's state values, such as its term, that this event changed; <see langword="null"/> if there are none. The lab's
