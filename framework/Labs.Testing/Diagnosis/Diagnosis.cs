@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// <para>For example, a get returns an old value. <see cref="Create"/> then runs four stages:</para>
 /// <para>1. <see cref="FailureScene"/> works out what the failure is about: this get, and the server that answered it.</para>
 /// <para>2. Each <i>finder</i> searches the trace for one kind of fact. One finds that the server restarted, another that it lost the
-/// key.</para>
+/// key. If facts are about a replicated log, <see cref="ResentEntryRows"/> and <see cref="SnapshotRows"/> add where the entries and
+/// snapshots came from.</para>
 /// <para>3. <see cref="Ranking"/> puts the loss first, and flags it as a cause.</para>
 /// <para>4. <see cref="RowMerge"/> combines facts about the same occurrence, so that the restart and the loss can share a row.</para>
 /// <para>The report prints the rows in order of time, and marks at most one, the <see cref="Lead"/>, with <c>&gt;</c> as the likely
@@ -94,6 +95,8 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         List<Evidence> found = [];
         foreach (var find in finders)
             Guarded(() => found.AddRange(find(scene)));
+        Guarded(() => found.AddRange(new ResentEntryRows(scene).AddTo(found)));
+        Guarded(() => found.AddRange(new SnapshotRows(scene).AddTo(found)));
         var rows = RowMerge.MergeAll(Ranking.RankFacts(scene, found));
         return new Diagnosis(scene, rows.ConvertAll(row => InterruptedSave.Mention(scene, row))) { Error = errorType };
 

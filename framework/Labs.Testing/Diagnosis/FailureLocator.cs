@@ -27,7 +27,9 @@ internal sealed class FailureLocator
         _index = RunIndex.Of(run);
         // The order matters: each step uses properties that were set before it.
         FailureEvent = _index.Last(EventKind.Failure) ?? _index.Events[^1];
-        Citations = [.. FindCitations()];
+        Hints = [.. FindHintsOfCheck(), .. FindHintsOfWrongState()];
+        Citations = [.. FindCitations(FindHintsOfCheck())];
+        StateCitations = [.. FindCitations(FindHintsOfWrongState())];
         WrongOperation = FindWrongOperation();
         FirstSymptom = FindFirstSymptom();
         Loss = FindLoss();
@@ -36,8 +38,15 @@ internal sealed class FailureLocator
     /// <summary>The event that records the failure or, if there is none, the last event of the trace.</summary>
     public TraceEvent FailureEvent { get; }
 
-    /// <summary>The events on servers or clients that the check cited, the latest first.</summary>
+    /// <summary>The notes in which the failed check, and the check that found an earlier wrong state, cite events or make
+    /// remarks.</summary>
+    public IReadOnlyList<TraceEvent> Hints { get; }
+
+    /// <summary>The events on servers or clients that the check cited, the latest first, except the arrivals of snapshots.</summary>
     public IReadOnlyList<Citation> Citations { get; }
+
+    /// <summary>Like <see cref="Citations"/>, but of the check that found a wrong state in a probe.</summary>
+    public IReadOnlyList<Citation> StateCitations { get; }
 
     /// <summary>The operation whose result the check rejected, or null if none is known.</summary>
     public TracedOperation? WrongOperation { get; }
@@ -87,15 +96,26 @@ internal sealed class FailureLocator
 
     // A check cites an event by recording a note whose cause is that event. The command or value in question is normally in the note. But a
     // Declared event, which belongs to a protocol whose tests are generated from a specification, has the value in its own Type.
-    private IEnumerable<Citation> FindCitations() =>
-        from note in CitingNotes()
+    private IEnumerable<Citation> FindCitations(IEnumerable<TraceEvent> hints) =>
+        from note in hints
         let cited = _index.CauseOf(note)
-        where cited is not null && cited.IsAtNode()
+        where note.Variant == EventVariant.Citation && cited is { Variant: not EventVariant.SnapshotArrives } && cited.IsAtNode()
         orderby cited.Id descending
         select new Citation(cited, cited.Variant == EventVariant.Declared ? cited.Type : note.Value);
 
-    private IEnumerable<TraceEvent> CitingNotes() =>
-        _index.Events.Where(note => note.Variant == EventVariant.Citation && note.At == FailureEvent.At && note.Id < FailureEvent.Id);
+    private static bool IsHint(TraceEvent note) => note.Variant is EventVariant.Citation or EventVariant.Remark;
+
+    // The node's code may run on after the failure, and fail further checks.
+    private IEnumerable<TraceEvent> FindHintsOfCheck() => _index.Events
+        .Where(note => IsHint(note) && note.At == FailureEvent.At && note.Id < FailureEvent.Id)
+        .Except(HintsJustBefore(_index.Last(EventKind.Explanation)));
+
+    private IEnumerable<TraceEvent> FindHintsOfWrongState() =>
+        _run.Failure?.Cause is null ? [] : HintsJustBefore(_index.Last(EventKind.Explanation));
+
+    // A wrong state and the failure can be found at the same instant, so only the position tells whose hint a note is.
+    private IEnumerable<TraceEvent> HintsJustBefore(TraceEvent? finding) =>
+        finding is null ? [] : _index.Events.Take(finding.Id - _index.Events[0].Id).Reverse().TakeWhile(IsHint).Reverse();
 
     // A check's markers and notes are recorded when it fails, so they are kept, but what they refer to may be gone.
     private EventLoss FindLoss()
@@ -103,7 +123,7 @@ internal sealed class FailureLocator
         if (_run.Failure is null || !_index.Events.Any(happened => happened.Variant == EventVariant.Gap))
             return EventLoss.None;
         bool lacksOperation = _index.Events.Any(marker => marker.Event == EventKind.Conflict && OperationOf(marker) is null);
-        bool lacksCitation = CitingNotes().Any(note => _index.CauseOf(note) is null);
+        bool lacksCitation = Hints.Any(note => note.Variant == EventVariant.Citation && _index.CauseOf(note) is null);
         bool lacksWrongState = _run.Failure.Cause is not null && _index.Last(EventKind.Explanation) is null;
         // The two ends of a direct call are inserted afterwards, even if all the events between them were dropped.
         bool lacksCall = WrongOperation is { Begin.Event: EventKind.Called } call && call.End?.Id == call.Begin.Id + 1;

@@ -149,6 +149,12 @@ internal sealed class FailureScene
     /// <summary>The events that the failed check pointed to (<i>cited</i>), the latest first.</summary>
     public IReadOnlyList<Citation> Citations => _locator.Citations;
 
+    /// <inheritdoc cref="FailureLocator.StateCitations"/>
+    public IReadOnlyList<Citation> StateCitations => _locator.StateCitations;
+
+    /// <inheritdoc cref="FailureLocator.Hints"/>
+    public IReadOnlyList<TraceEvent> Hints => _locator.Hints;
+
     /// <summary>The operation whose result is wrong or missing; null if there is none.</summary>
     public TracedOperation? Operation { get; }
 

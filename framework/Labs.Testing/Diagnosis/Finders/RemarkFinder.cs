@@ -12,8 +12,7 @@ internal static class RemarkFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        // Only remarks made at the instant of the failure belong to the failed check.
-        var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Remark && note.At == scene.FailureEvent.At);
+        var notes = scene.Hints.Where(note => note.Variant == EventVariant.Remark);
         List<Evidence> rows = [.. notes.Select(note => Row(scene, note))];
         if (rows.Find(row => row.Event.Event == EventKind.Save) is { } save && LargestCollections(scene, save.Node) is { } largest)
             rows.Add(largest);

@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// snapshot of index 4</c>, and that <c>_used[3] is false, but at the same index it was true on server 0</c>.</para>
 /// <para>1. <see cref="IsReplicated"/> guesses which of the student's fields ought to be equal on all replicas.</para>
 /// <para>2. <see cref="FirstDifferenceIn"/> has <see cref="ReplicaComparison"/> compare those fields, and lists what differs.</para>
-/// <para>3. <see cref="DescribeDifference"/> words the report's row.</para>
+/// <para>3. <see cref="DescribeDifference"/> words the report's row, and <see cref="DescribeOrigins"/> adds the steps behind both
+/// values.</para>
 /// <para>A <i>path</i> is a number that identifies a field or anything nested in it, such as <c>_used[3]</c>. A <i>step</i> is a recorded
 /// set of changes to one node's fields.</para>
 /// <para>The guess is the risky part: if it accepts a field that is local to a server, the report blames correct code. Run
@@ -28,10 +29,15 @@ internal sealed class ReplicaFinder(FailureScene scene)
             yield break;
         // The kind Divergence lets the report mark this row as the likely cause.
         yield return DescribeDifference(first) with { Kind = FactKind.Divergence };
+        foreach (var row in DescribeOrigins(first))
+            yield return row;
 
         // The first difference may be harmless, as in a counter, and hide the real one. So search the remaining fields, too.
-        if (FirstDifferenceIn([.. fields.Except(first.Paths.Select(_fields.FieldOf))]) is { } second)
-            yield return DescribeDifference(second);
+        if (FirstDifferenceIn([.. fields.Except(first.Paths.Select(_fields.FieldOf))]) is not { } second)
+            yield break;
+        yield return DescribeDifference(second);
+        foreach (var row in DescribeOrigins(second))
+            yield return row with { Relevance = Relevance.Background };
     }
 
     // Whether a top-level field is part of the replicated state. The student may use one class as both server and state machine, so some of
@@ -88,6 +94,28 @@ internal sealed class ReplicaFinder(FailureScene scene)
         // Rows with equal StepIndex are merged, as are other rows with equal Input (the triggering message). One message can bring many
         // commands, so tie this row to its step. TestedLab says that the text reveals nothing of our solution of an earlier lab.
         return row with { Text = text, StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
+    }
+
+    // Either server can be the wrong one, so show how each got its value. The later state's own step has a row already. But that state is
+    // the first to differ, so its snapshot matters even if a command has changed the value since.
+    private IEnumerable<Evidence> DescribeOrigins(Difference difference)
+    {
+        var (earlier, later, paths) = difference;
+        foreach (var state in (NodeState[])[earlier, later])
+        {
+            var last = _fields.Steps[state.StepIndex];
+            var setters = _fields.StepsThatChange(state.Node, paths[0]).FindAll(stepIndex => stepIndex <= state.StepIndex
+                && _fields.Steps[stepIndex] is { IsStart: false } step && step.Incarnation == last.Incarnation);
+            if (setters is [.., int setter] && setter != later.StepIndex)
+            {
+                var change = FieldChange.InStep(setter, paths[0], _fields);
+                yield return new TurnRows(scene).RowOfStep(setter, details: [], [paths[0]]) with { Changes = [change] };
+            }
+
+            bool isSetByCommand = setters.Count > 0 && _fields.Steps[setters[^1]].Applied > last.Restored;
+            if ((state == later || !isSetByCommand) && new SnapshotRows(scene).LastRestore(state) is { } restore)
+                yield return restore;
+        }
     }
 
     private string DescribeHowReached(NodeState state, string textOfStep) => _fields.Steps[state.StepIndex] switch

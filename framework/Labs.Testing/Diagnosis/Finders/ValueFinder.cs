@@ -11,7 +11,8 @@ namespace Labs.Testing;
 /// <para>- "c3" is missing. <see cref="FirstLastingLoss"/> shows who lost it, and <see cref="IgnoredMessage"/> whether server 1 ignored
 /// it.</para>
 /// <para>- "c4" was used. <see cref="LastGain"/> shows how server 1 got it.</para>
-/// <para>- For both, <see cref="HoldersRow"/> adds a line such as <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>.</para>
+/// <para>- For both, <see cref="HoldersRow"/> adds a line such as <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>. And
+/// <see cref="LastCopy"/> shows how each server got the value that it applies.</para>
 /// <para>The report may mark a row of the kind <c>Loss</c>, <c>Delivery</c> or <c>Revival</c> as the likely bug. But correct code also
 /// drops values, in compactions and crashes, so much of this class excuses harmless losses. Narrowing an excuse can blame correct code.
 /// After a change, run <c>RestartMarkTests</c> and the benchmark that <see cref="Ranking"/> describes.</para>
@@ -36,7 +37,24 @@ internal sealed class ValueFinder(FailureScene scene)
                 : [FirstLastingLoss(trail, cited), HoldersRow(trail, cited), IgnoredMessage(trail)];
             foreach (var row in rows.OfType<Evidence>())
                 yield return row;
+            if (AreCallsInConflict() && LastCopy(trail, cited) is { } copy)
+                yield return copy;
         }
+    }
+
+    // Whether the check objects to two calls of the suite that pass different values, such as two commands at one index. Either can be the
+    // wrong one, so the report must show how each node got its value.
+    private bool AreCallsInConflict() => scene.Citations is [{ Value: { } one }, { Value: { } other }] && one != other
+        && scene.Citations.All(citation => citation.Event is { Event: EventKind.Call, Variant: EventVariant.None });
+
+    // Shows the last step before a cited call in which its node stored the value, even if it already had a copy elsewhere. The row is never
+    // a cause, because the run doesn't show which of the two values is the wrong one.
+    private Evidence? LastCopy(ValueTrail trail, TraceEvent cited)
+    {
+        if (trail.CopiesUpTo(_fields.StateAt(cited.Node, cited)) is not [.., int stepIndex])
+            return null;
+        int place = trail.PlacesIn(_fields.StateAfter(stepIndex)).Except(trail.PlacesIn(_fields.StateBefore(stepIndex))).First();
+        return _turnRows.RowOfStep(stepIndex, [$"{FieldChange.InStep(stepIndex, place, _fields)}"], [place]);
     }
 
     // Takes the last loss on each node that lacks the value at the failure, and shows the earliest of these losses, because the first node

@@ -64,11 +64,16 @@ internal sealed class ValueTrail
     public bool IsIn(TraceEvent message) => Name is ['"', _, _, ..] && message.Value?.Contains(Name, StringComparison.Ordinal) == true;
 
     /// <summary>Lists the indexes of the steps, up to a state, in which the node has gained or lost the value.</summary>
-    public List<int> GainsAndLossesUpTo(NodeState state)
+    public List<int> GainsAndLossesUpTo(NodeState state) => StepsUpTo(state, (before, after) => IsIn(before) != IsIn(after));
+
+    /// <summary>Lists the indexes of the steps, up to a state, after which the node has the value in more places than before.</summary>
+    public List<int> CopiesUpTo(NodeState state) => StepsUpTo(state, (before, after) => PlacesIn(after).Count > PlacesIn(before).Count);
+
+    private List<int> StepsUpTo(NodeState state, Func<NodeState, NodeState, bool> isWanted)
     {
         var stepIndexes = _paths.SelectMany(path => _fields.StepsThatChange(state.Node, path)).Distinct().Order();
         var upToState = stepIndexes.Where(stepIndex => stepIndex <= state.StepIndex);
-        return [.. upToState.Where(stepIndex => IsIn(_fields.StateBefore(stepIndex)) != IsIn(_fields.StateAfter(stepIndex)))];
+        return [.. upToState.Where(stepIndex => isWanted(_fields.StateBefore(stepIndex), _fields.StateAfter(stepIndex)))];
     }
 
     // Chooses what a report shows for a path. For _log[2].Command, that is _log[2], so that neighbouring members such as the term appear,

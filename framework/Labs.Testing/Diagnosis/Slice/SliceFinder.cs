@@ -106,7 +106,7 @@ internal sealed class SliceFinder(FailureScene scene)
     // Describes the failing turn. The values that the shown steps set are listed first, so that the reader can connect the rows.
     private Evidence DescribeFailingTurn(TraceEvent failing, List<SliceStep> shown)
     {
-        var turn = scene.Turns.OfEvent(failing);
+        var turn = scene.Turns.OfAction(failing);
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
         var reads = scene.Reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
         var row = _sliceRows.WithReads(_turnRows.RowOf(turn), turn, reads);
@@ -123,7 +123,7 @@ internal sealed class SliceFinder(FailureScene scene)
     private List<Evidence> ActionRows(IReadOnlyList<TraceEvent> actions, Evidence firstTurnRow)
     {
         var outputs = actions.Select(ObservedActionRow.Of).OfType<Evidence>();
-        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.OfEvent).Select(_turnRows.RowOf);
+        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.OfAction).Select(_turnRows.RowOf);
         return IsRequestOfScenario(actions[0]) ? [.. outputs, .. otherTurns] : [.. outputs, firstTurnRow, .. otherTurns];
     }
 

@@ -39,9 +39,13 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.WorkerTask is { } task)
             return From(SliceGoal.Guess, [task.End]);
         // The general case: some event on a node led to the symptom, such as a second server becoming leader. Also follow the other events
-        // that the failed check pointed to (Citations), such as the first server's election.
+        // that the checks pointed to (citations), such as the first server's election.
         if (scene.OffendingEvent is { } offending)
-            return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
+        {
+            var cited = scene.StateCitations.Concat(scene.Citations).Select(citation => citation.Event);
+            return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. cited]);
+        }
+
         // A limit was exceeded, and no single operation is held responsible (FollowedOperation). For a limit on traffic, start from a
         // typical one of the counted messages. For other limits, FindTypicalMessage finds no start.
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.FollowedOperation is null)

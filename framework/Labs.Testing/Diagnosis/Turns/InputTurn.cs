@@ -12,6 +12,10 @@ internal sealed record InputTurn(string Node, TimeSpan At, TraceEvent? Input, Tr
     /// <summary>Whether <see cref="Event"/> is only near the turn, which has neither an input nor an event of its own.</summary>
     public bool BorrowsEvent { get; init; }
 
+    /// <summary>If the turn is just the call that passes one entry or snapshot of a replicated log to the node, one of that call's steps;
+    /// otherwise null.</summary>
+    public FieldStep? Delivery { get; init; }
+
     /// <summary>Whether the input is the arrival of a request (<c>Receive</c>) or of a reply (<c>Answer</c>).</summary>
     public bool HandlesMessage => Input?.Event is EventKind.Receive or EventKind.Answer;
 

@@ -40,6 +40,26 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return TurnOfQueuedRequest(input, happened) ?? Create(happened.Node, happened.At, input, happened);
     }
 
+    /// <summary>Like <see cref="OfEvent"/>, but if the node calls the suite while it handles an entry of a replicated log, returns only the
+    /// handling of that entry. One message can bring many entries, and their changes say nothing about this call.</summary>
+    public InputTurn OfAction(TraceEvent action)
+    {
+        var calling = _stepIndexes[(action.Node, action.At)].Where(stepIndex => fields.Steps[stepIndex].SuiteCalls.Contains(action.Id));
+        return calling.Select(OfDelivery).FirstOrDefault() ?? OfEvent(action);
+    }
+
+    /// <summary>Returns the call that passes an entry or a snapshot to a node, given any of its steps; null for any other step.</summary>
+    public InputTurn? OfDelivery(int stepIndex)
+    {
+        var step = fields.Steps[stepIndex];
+        if (step.DeliveredTo is null || index.Find(step.Event) is not { } happened)
+            return null;
+        var stepIndexes = _stepIndexes[(step.Node, step.At)].Where(other => CallOf(fields.Steps[other]) == CallOf(step));
+        return new InputTurn(step.Node, step.At, step.IsOfEvent ? happened : null, happened, [.. stepIndexes]) { Delivery = step };
+
+        static (string?, int, int) CallOf(FieldStep step) => (step.DeliveredTo, step.Applied, step.Incarnation);
+    }
+
     /// <summary>Returns the turn of a step.</summary>
     public InputTurn OfStep(int stepIndex)
     {
@@ -99,6 +119,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         // Like step 2 in the example, a step may only have been placed near an unrelated event, whose input is not the step's.
         if (!step.IsOfEvent || index.Find(step.Event) is not { } happened)
             return null;
+        if (step.IsAfterCall)
+            return InputAround(happened);
         if (!_inputsByEventId.ContainsKey(step.Event))
             _inputsByEventId[step.Event] = InputOfEvent(happened);
         var input = _inputsByEventId[step.Event];
@@ -117,6 +139,11 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         // The scenario's call returns (Returned) right after the node's method does (Exit), and belongs to that method's turn.
         if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
             return InputOfEvent(exit);
+        return InputAround(happened);
+    }
+
+    private TraceEvent? InputAround(TraceEvent happened)
+    {
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
         var input = EntryOfRunningMethod(happened) ?? causes.FirstOrDefault(IsInput);
         // Tasks and timers that a constructor starts are separate activities, and are not part of the node's start.
@@ -140,7 +167,9 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
                 break;
             if (earlier.Event == EventKind.Exit)
                 exitedMethods.Add(earlier.Type);
-            if (earlier.Event == EventKind.Enter && earlier.Node == happened.Node && !exitedMethods.Contains(earlier.Type))
+            // A call without a result has no Exit, but its Enter may name its last event.
+            bool hasReturned = exitedMethods.Contains(earlier.Type) || earlier.Wait?.Event < happened.Id;
+            if (earlier.Event == EventKind.Enter && earlier.Node == happened.Node && !hasReturned)
                 return earlier;
         }
 

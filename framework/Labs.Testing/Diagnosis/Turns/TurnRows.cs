@@ -43,7 +43,10 @@ internal sealed class TurnRows(FailureScene scene)
             At = turn.At,
             Node = turn.Node,
             BorrowsEvent = turn.BorrowsEvent,
-            Input = turn.Input,
+            // Like the row of a command, that of a delivery belongs to a step, and names only the student's method and fields.
+            Input = turn.Delivery is null ? turn.Input : null,
+            StepIndex = turn.Delivery is null ? null : MainStepOf(turn),
+            Origin = turn.Delivery is null ? EvidenceOrigin.AnyLab : EvidenceOrigin.TestedLab,
             DescribesTurn = true,
             Changes = changes,
             FieldPaths = [.. changes.Take(PathsMax).Select(change => change.Path)],
@@ -88,6 +91,12 @@ internal sealed class TurnRows(FailureScene scene)
         return ExecutesCommand(_fields.Steps[stepIndex]) ? AsRowOfCommand(row, stepIndex) : row;
     }
 
+    // The step of a delivery that other rows are most likely about, so that they merge: the one that changes the state machine.
+    private int MainStepOf(InputTurn delivery) =>
+        delivery.StepIndexes.FirstOrDefault(stepIndex => ChangesStateMachine(_fields.Steps[stepIndex]), delivery.StepIndexes[^1]);
+
+    private bool ChangesStateMachine(FieldStep step) => step.Changes.Keys.Any(path => _fields.MainObjectOf(path).IsMachine);
+
     // Some values change constantly even in a healthy run. So times are never shown. Tasks and channels (IsWait) are shown only if the turn
     // has changed nothing else but Booleans.
     private List<FieldChange> ChangesWorthShowing(InputTurn turn)
@@ -131,17 +140,18 @@ internal sealed class TurnRows(FailureScene scene)
         // A later call, such as the submission of a new command, passes that test too. So also require that the step delivered a log entry
         // (a local call, which the trace records as EventKind.Call), or changed a value inside the replicated state machine.
         bool isDelivery = _index.Find(step.Event) is { Event: EventKind.Call };
-        bool changesStateMachine = step.Changes.Keys.Any(path => _fields.MainObjectOf(path).IsMachine);
-        return isDelivery || changesStateMachine;
+        return isDelivery || ChangesStateMachine(step);
     }
 
     // Makes a step's row speak of the command that the step executed, such as: runs Apply("a") at index 4.
     private Evidence AsRowOfCommand(Evidence row, int stepIndex)
     {
         var step = _fields.Steps[stepIndex];
+        // A step doesn't end when its method returns. So changes outside the machine may be those of the method that has called it.
+        bool isOfCaller = step.DeliveredTo is not null && step.DeliveredTo != step.Method && !ChangesStateMachine(step);
         var rowOfCommand = row with
         {
-            Text = $"{TurnTriggerText.DescribeMethod(step)} at index {step.Applied}",
+            Text = isOfCaller ? TurnTriggerText.DescribeDelivery(step) : $"{TurnTriggerText.DescribeMethod(step)} at index {step.Applied}",
             // The trace of a long run may have dropped the step's event.
             Event = _index.Find(step.Event) ?? row.Event,
             // One turn can execute several commands. Each needs its own row, so the row belongs to the step and not to the turn's input.

@@ -29,6 +29,7 @@ internal sealed class TurnTriggerText(FailureScene scene)
 
     public string Describe(InputTurn turn) => turn.Input switch
     {
+        _ when turn.Delivery is { } step => DescribeDelivery(step),
         null => DescribeWithoutInput(turn),
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
         { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
@@ -45,6 +46,10 @@ internal sealed class TurnTriggerText(FailureScene scene)
     /// <param name="step">The recorded field changes of one uninterrupted stretch of a node's code.</param>
     public static string DescribeMethod(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
 
+    /// <summary>Names the call in which the suite passes an entry or a snapshot to a step's code, such as <c>runs Apply(...) at index
+    /// 4</c>.</summary>
+    public static string DescribeDelivery(FieldStep step) => $"runs {step.DeliveredTo}(...) at index {step.Applied}";
+
     // Describes a turn for which the trace shows no input. Its changes of fields are recorded apart from the trace, in steps (uninterrupted
     // stretches of code), and a step may tell how it began.
     private string DescribeWithoutInput(InputTurn turn)
@@ -52,6 +57,8 @@ internal sealed class TurnTriggerText(FailureScene scene)
         var steps = turn.StepIndexes.Select(stepIndex => scene.Fields.Steps[stepIndex]).ToList();
         // When the test suite stands in for a lower layer such as Raft, it delivers commands by direct calls, without any message. Applied
         // is the log index that it delivered last, or 0 if there is none.
+        if (steps.FindAll(step => step.DeliveredTo is not null) is [var first, .., var last] && first.Applied != last.Applied)
+            return $"is given the log from index {first.Applied} to {last.Applied}";
         if (steps.FindLast(step => step is { Method: not null, Applied: > 0 }) is { } command)
             return DescribeMethod(command);
         // The trace of a long run may have dropped the restart's event, but the step still shows it. Incarnation counts the node's starts.
