@@ -1,9 +1,8 @@
-using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Grader.Grading;
-using Labs.Grader.Submissions;
 using Labs.Simulation;
 using Labs.Testing;
+using static Labs.Grader.Tests.MutantRuns;
 
 namespace Labs.Grader.Tests;
 
@@ -14,9 +13,6 @@ public sealed class TimelineTruthTests
     // To try other mutants, raise the number or change the key.
     private const int DrawnOfEachLab = 2;
     private const string Key = "timelines";
-    private const int TrialsMax = 4;
-
-    private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
 
     // A mutant that loops or floods needs a worker process, which can be ended.
     private static readonly string[] Kinds = ["safety", "liveness", "budget", "exception"];
@@ -309,36 +305,4 @@ public sealed class TimelineTruthTests
         Assert.That(diagnosis.Cause?.Kind, Is.Not.AnyOf(FactKind.Other, FactKind.Circumstance, FactKind.CaughtException), reason);
         return claims.ConvertAll(claim => claim.Name);
     }
-
-    private static RunResult FailureOf(string lab, string name) =>
-        FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).ReadMutants().Single(one => one.Name == name))!;
-
-    private static RunResult FailureOf(Edit bug, string scenario, ulong seed)
-    {
-        var files = MutantBank.Open(Catalog, Catalog.LabOf(bug.Lab)).Reference.Select(file => Path.GetFileName(file.Path) == bug.File
-            ? file with { Content = Encoding.UTF8.GetBytes(file.Text().Replace(bug.Old, bug.New, StringComparison.Ordinal)) }
-            : file);
-        return FailureOf(bug.Lab, new Mutant("edited", "", "", [], [.. files]), scenario, [seed])!;
-    }
-
-    private static RunResult? FailureOf(string lab, Mutant mutant) =>
-        FailureOf(lab, mutant, mutant.ShownIn!, Enumerable.Range(1, TrialsMax).Select(seed => (ulong)seed));
-
-    // Few students write the optional probe, so the mutant has none.
-    private static RunResult? FailureOf(string lab, Mutant mutant, string name, IEnumerable<ulong> seeds)
-    {
-        var suite = Catalog.LoadSuite(lab);
-        var files = mutant.Files.Where(file => !file.Path.EndsWith(".Probe.cs", StringComparison.Ordinal));
-        var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(mutant with { Files = [.. files] });
-        var scenario = suite.Suite.Find(name)!;
-        var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed));
-        if (trials.FirstOrDefault(trial => trial.Verdict == Verdict.Failed) is not { } failed)
-            return null;
-        var run = TrialRunner.Run(scenario, subject, failed.Seed, new TrialOptions { KeepTrace = true, KeepFields = true }).Run;
-        Assert.That(run.Trace.Where(happened => happened.Cause >= happened.Id), Is.Empty, "Events precede their causes.");
-        return run;
-    }
-
-    /// <summary>A bug that no mutant has, as a replacement in a file of the reference solution.</summary>
-    private sealed record Edit(string Lab, string File, string Old, string New);
 }

@@ -11,7 +11,9 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>The suite of shard-kv compiles this file too, so it must not use other types of this suite.</para>
 /// </remarks>
 /// <param name="node">The server's node, simulated or real.</param>
-internal sealed class ProposeGuard(INode node)
+/// <param name="simulated">The simulator's view of that node, which is told of each proposal and snapshot for the sake of failure reports;
+/// null on a real node.</param>
+internal sealed class ProposeGuard(INode node, SimulatedNode? simulated = null)
 {
     private readonly Queue<Action> _deferred = new();
     private bool _isProposing;
@@ -22,7 +24,16 @@ internal sealed class ProposeGuard(INode node)
         _isProposing = true;
         var proposal = raft.Propose(command);
         _isProposing = false;
+        if (proposal is not null)
+            simulated?.ShowProposal(proposal.Index, proposal.Term);
         return proposal;
+    }
+
+    /// <summary>Calls Raft's <c>Snapshot</c>.</summary>
+    public void Snapshot(IRaft raft, int index, ReadOnlyMemory<byte> snapshot)
+    {
+        using (simulated?.ShowSnapshot(index, snapshot))
+            raft.Snapshot(index, snapshot);
     }
 
     /// <summary>Delivers a callback from Raft to the service. It runs at once, unless <c>Propose</c> is running or earlier callbacks are
@@ -69,7 +80,7 @@ internal sealed class ProposeGuard(INode node)
 
         public Proposal? Propose(ReadOnlyMemory<byte> command) => guard.Propose(raft, command);
 
-        public void Snapshot(int index, ReadOnlyMemory<byte> snapshot) => raft.Snapshot(index, snapshot);
+        public void Snapshot(int index, ReadOnlyMemory<byte> snapshot) => guard.Snapshot(raft, index, snapshot);
     }
 
     private sealed class GuardedReads(ProposeGuard guard, IRaftReads raft) : GuardedRaft(guard, raft), IRaftReads

@@ -24,7 +24,7 @@ namespace Labs.KvRaftLab.Tests;
 internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : IRaft, IRaftHost
 {
     private readonly int _incarnation = server.Node.Incarnation;
-    private readonly ProposeGuard _guard = new(node);
+    private readonly ProposeGuard _guard = new(node, server.Node);
     private IRaft? _raft;
     private IRaftHost? _service;
 
@@ -45,6 +45,10 @@ internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : I
 
     /// <summary>The last term in which Raft has accepted a command of the service; 0 if it has accepted none.</summary>
     public int LastProposalTerm { get; private set; }
+
+    /// <summary>The trace event in which Raft last passed a snapshot to this incarnation, for a failed check to cite; 0 if there is
+    /// none.</summary>
+    public int SnapshotEvent { get; private set; }
 
     RaftStatus IRaft.Status => Raft.Status;
 
@@ -83,7 +87,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : I
         if (server.IsUp && server.Node.Incarnation == _incarnation)
             server.Snapshots++;
         _snapshotDueSince = null;
-        Raft.Snapshot(index, snapshot);
+        _guard.Snapshot(Raft, index, snapshot);
     }
 
     void IRaftHost.Apply(ApplyMessage message)
@@ -94,7 +98,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : I
         {
             // ShowApplying doesn't affect the run. It lets a failure report name the first index at which two servers' state machines
             // differ.
-            server.Node.ShowApplying<IStateMachine>(message.Index);
+            server.Node.ShowApplying<IStateMachine>(message.Index, message.Term);
             if (server.Node.PersistedSize >= LogLimit)
                 _snapshotDueSince ??= (server.Node.World.Now, message.Index, server.Node.PersistedSize);
             _service!.Apply(message);
@@ -103,6 +107,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : I
 
     void IRaftHost.ApplySnapshot(SnapshotMessage message)
     {
+        SnapshotEvent = server.Node.ShowRestoring(message.LastIncludedIndex, message.Snapshot);
         raftChecker.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
         _snapshotDueSince = null;

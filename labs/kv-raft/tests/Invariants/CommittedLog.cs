@@ -8,8 +8,9 @@ namespace Labs.KvRaftLab.Tests;
 /// explains such bugs better.</remarks>
 internal sealed class CommittedLog
 {
-    // Raft's indexes start at 1, so index i is at _entries[i - 1]. "By" is the server that applied the entry first.
-    private readonly List<(int Term, byte[] Command, Server By)> _entries = [];
+    // Raft's indexes start at 1, so index i is at _entries[i - 1]. "By" is the server that applied the entry first, in the
+    // trace event "Event".
+    private readonly List<(int Term, byte[] Command, Server By, int Event)> _entries = [];
 
     /// <summary>The last index that any Raft has applied.</summary>
     public int Count => _entries.Count;
@@ -21,17 +22,19 @@ internal sealed class CommittedLog
     // Records the first entry that is applied at an index, and compares later ones with it.
     private void Apply(Server server, ApplyMessage message)
     {
-        var command = message.Command.ToArray();
         // The caller has ruled out gaps, so a new index is always Count + 1.
         if (message.Index > Count)
         {
-            _entries.Add((message.Term, command, server));
+            _entries.Add((message.Term, message.Command.ToArray(), server, server.Node.CurrentEvent));
             return;
         }
 
         var first = _entries[message.Index - 1];
-        Rules.RaftContract.Check(
-            first.Term == message.Term && first.Command.AsSpan().SequenceEqual(command),
+        if (first.Term == message.Term && first.Command.AsSpan().SequenceEqual(message.Command.Span))
+            return;
+        first.By.Node.Cite(first.Event);
+        server.Node.Cite(server.Node.CurrentEvent);
+        throw Rules.RaftContract.Broken(
             $"Raft applied different entries at index {message.Index}: term {first.Term} on {first.By}, and term {message.Term} on {server}");
     }
 
@@ -50,8 +53,11 @@ internal sealed class CommittedLog
 
         public void ApplySnapshot(SnapshotMessage message)
         {
+            bool isInRange = message.LastIncludedIndex >= _last && message.LastIncludedIndex <= committedLog.Count;
+            if (!isInRange)
+                server.Node.Cite(server.RaftAdapter!.SnapshotEvent);
             Rules.RaftContract.Check(
-                message.LastIncludedIndex >= _last && message.LastIncludedIndex <= committedLog.Count,
+                isInRange,
                 $"the Raft of {server} applied a snapshot up to index {message.LastIncludedIndex} after index {_last}, but the last index that any server has applied is {committedLog.Count}");
             _last = message.LastIncludedIndex;
         }

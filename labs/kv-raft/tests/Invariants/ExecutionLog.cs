@@ -11,9 +11,8 @@ namespace Labs.KvRaftLab.Tests;
 /// </remarks>
 internal sealed class ExecutionLog(World world)
 {
-    // Position p is at index p - 1. Hash covers all commands up to this one, as the machine computes it for its snapshots. By and Event say
-    // which server executed the command first, and in which event of the simulation, so that a failure report can cite that event.
-    private readonly List<(string Command, ulong Hash, Server By, int Event)> _executed = [];
+    // The first execution at each position, with position p at index p - 1.
+    private readonly List<Execution> _executed = [];
     private readonly Dictionary<string, Submissions> _submitted = new(StringComparer.Ordinal);
 
     // The positions whose answers have been given to a caller.
@@ -57,16 +56,15 @@ internal sealed class ExecutionLog(World world)
     }
 
     // Compares an execution with the first one at the same position or, if the position is new, records it.
-    private void RecordExecution(Server server, int position, string command)
+    private void RecordExecution(Incarnation machine, Server server, int position, string command)
     {
         if (position <= Count)
         {
             var first = _executed[position - 1];
             if (first.Command == command) return;
-            // Cite puts both executions into the failure report. ShowDifference formats its first argument so that it visibly differs from
-            // the second.
-            first.By.Node.Cite(first.Event);
-            server.Node.Cite(server.Node.CurrentEvent);
+            first.Cite();
+            machine.CiteState();
+            // ShowDifference formats its first argument so that it visibly differs from the second.
             if (first.By == server)
                 throw Rules.SameCommands.Fail(world, $"{server} executed {Command.ShowDifference(first.Command, command)} as command {position} before a restart, and {Command.ShowDifference(command, first.Command)} as command {position} after it");
             throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.ShowDifference(first.Command, command)}, and {server} executed {Command.ShowDifference(command, first.Command)}");
@@ -77,11 +75,14 @@ internal sealed class ExecutionLog(World world)
         if (submissions.Positions.Count == submissions.Count)
         {
             var counts = submissions.Count == 1 ? "once, but executed twice" : $"{submissions.Count} times, but executed once more";
-            throw Rules.SameCommands.Fail(world, $"{Command.Show(command)} was submitted {counts}: as number {string.Join(", ", submissions.Positions)} and, by {server}, as number {position}");
+            var last = _executed[submissions.Positions[^1] - 1];
+            last.Cite();
+            machine.CiteState();
+            throw Rules.SameCommands.Fail(world, $"{Command.Show(command)} was submitted {counts}: by {last.By} as command {submissions.Positions[^1]}, and by {server} as command {position}");
         }
 
         submissions.Positions.Add(position);
-        _executed.Add((command, Machine.HashAfter(HashOf(Count), command), server, server.Node.CurrentEvent));
+        _executed.Add(new(command, Machine.HashAfter(HashOf(Count), command), server, server.Node.CurrentEvent, machine.NewSnapshotEvent));
     }
 
     // The hash in a machine's state after the first "count" commands.
@@ -91,13 +92,35 @@ internal sealed class ExecutionLog(World world)
     /// against the log.</summary>
     public sealed class Incarnation(ExecutionLog log, Server server) : IMachineWatch
     {
+        // What the server's last snapshot was when the machine last executed a command.
+        private int _snapshotEventAtLastCommand;
+
+        // The machine's last restore, for a failure report; null in an untraced run.
+        private Restore? _lastRestore;
+
         /// <summary>The number of commands that the machine's state reflects, whether it executed them or got them in a snapshot.</summary>
         public int Count { get; private set; }
+
+        /// <summary>The trace event in which the server got a snapshot, if the machine has executed no command since; otherwise
+        /// 0.</summary>
+        public int NewSnapshotEvent => SnapshotEvent == _snapshotEventAtLastCommand ? 0 : SnapshotEvent;
+
+        private int SnapshotEvent => server.RaftAdapter!.SnapshotEvent;
+
+        /// <summary>Makes the failure report show the machine's running call, and the snapshot on which its state rests.</summary>
+        public void CiteState()
+        {
+            server.Node.Cite(server.Node.CurrentEvent);
+            server.Node.Cite(SnapshotEvent);
+            if (_lastRestore is var (at, number, count))
+                server.Node.Remark(at, $"calls Restore on its machine, with a snapshot that contains {count} commands", number);
+        }
 
         // The machine calls this after it has executed a command.
         public void Applied(int position, string command)
         {
-            log.RecordExecution(server, position, command);
+            log.RecordExecution(this, server, position, command);
+            _snapshotEventAtLastCommand = SnapshotEvent;
             Count = position;
         }
 
@@ -107,12 +130,29 @@ internal sealed class ExecutionLog(World world)
             // A snapshot has the form "COUNT HASH". A malformed snapshot fails the comparison below, whatever count is parsed here.
             _ = int.TryParse(snapshot.Split(' ')[0], out var count);
             // A count of 0 is legal: Raft's log may have entries that are not commands, so a snapshot may come before the first command.
-            Rules.Snapshots.Check(
-                count >= 0 && count <= log.Count && snapshot == Machine.Snapshot(count, log.HashOf(count)),
-                $"the machine of {server} was given the snapshot \"{snapshot}\", which no machine created");
+            bool isGenuine = count >= 0 && count <= log.Count && snapshot == Machine.Snapshot(count, log.HashOf(count));
+            if (!isGenuine || count < Count)
+                CiteState();
+            Rules.Snapshots.Check(isGenuine, $"the machine of {server} was given the snapshot \"{snapshot}\", which no machine created");
             Rules.Snapshots.Check(
                 count >= Count, $"the machine of {server} had executed {Count} commands, but was given a snapshot of only {count}");
             Count = count;
+            if (server.Node.CurrentEvent != 0)
+                _lastRestore = new Restore(server.Node.World.Now, server.Node.CurrentEvent, count);
+        }
+
+        private sealed record Restore(TimeSpan At, int Event, int Count);
+    }
+
+    /// <param name="Hash">Covers all commands up to this one, as the machine computes it for its snapshots.</param>
+    /// <param name="Event">The trace event of the execution.</param>
+    /// <param name="SnapshotEvent">The trace event in which the server got a snapshot just before this command; 0 if it got none.</param>
+    private readonly record struct Execution(string Command, ulong Hash, Server By, int Event, int SnapshotEvent)
+    {
+        public void Cite()
+        {
+            By.Node.Cite(Event);
+            By.Node.Cite(SnapshotEvent);
         }
     }
 

@@ -24,6 +24,10 @@ public sealed partial class RaftServer : NodeHandle
     /// reports.</summary>
     internal int ElectionEvent { get; set; }
 
+    /// <summary>The trace event in which the server's service got a snapshot, if it has applied no entry since; otherwise 0. A failed check
+    /// cites it.</summary>
+    internal int SnapshotEvent { get; set; }
+
     /// <summary>Whether the server is up and believes that it leads.</summary>
     public bool Leads => Status is { IsLeader: true };
 

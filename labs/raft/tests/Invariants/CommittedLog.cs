@@ -27,6 +27,9 @@ internal sealed class CommittedLog
     // The check that DeferAnswerCheck has postponed; null if there is none.
     private (RaftServer Server, int Incarnation, Action Check)? _deferredAnswer;
 
+    // When each position was promised. Only a traced run fills this.
+    private Dictionary<Proposal, TimeSpan> PromiseTimes => field ??= [];
+
     /// <summary>The last index that any server has applied.</summary>
     public int Count => _entries.Count;
 
@@ -84,9 +87,15 @@ internal sealed class CommittedLog
         Rules.Proposals.Check(
             status == new RaftStatus(term, IsLeader: true),
             $"Propose of {server} returned index {index} of term {term}, but its status was {status}");
-        Rules.Proposals.Check(
-            _promised.TryAdd((index, term), command),
-            $"index {index} of term {term} was promised to {Commands.ShowDifference(_promised[(index, term)], command)}, but {server} also promised it to {Commands.ShowDifference(command, _promised[(index, term)])}");
+        if (!_promised.TryAdd((index, term), command))
+        {
+            string earlier = _promised[(index, term)];
+            throw Rules.Proposals.Broken(
+                $"{ShowPromise(promise)} promised index {index} of term {term} to {Commands.ShowDifference(earlier, command)}, but {server} then promised it to {Commands.ShowDifference(command, earlier)}");
+        }
+
+        if (server.Node.CurrentEvent != 0)
+            PromiseTimes[promise] = server.Node.World.Now;
         _histories[command].Promises.Add(promise);
         CheckConsecutive(server, promise);
         CheckLeaderCompleteness(server, promise);
@@ -116,6 +125,17 @@ internal sealed class CommittedLog
         _deferredAnswer = null;
         if (server.Node.IsRunning && server.Node.Incarnation == incarnation)
             check();
+    }
+
+    // Adds an earlier promise to the failure report, and returns the server that made it.
+    private RaftServer ShowPromise(Proposal promise)
+    {
+        // A buggy group may have several leaders in one term. Take the first that has got as far as this index.
+        var leader = _lastPromised.Where(last => last.Key.Term == promise.Term).MinBy(last => last.Value < promise.Index).Key.Server;
+        string command = Commands.Show(_promised[(promise.Index, promise.Term)]);
+        if (PromiseTimes.TryGetValue(promise, out var at))
+            leader.Node.Remark(at, $"promises index {promise.Index} of term {promise.Term} to {command}");
+        return leader;
     }
 
     private void CheckConsecutive(RaftServer server, Proposal promise)
@@ -161,7 +181,7 @@ internal sealed class CommittedLog
             if (!isSame)
             {
                 first.Cite();
-                server.Node.Cite(server.Node.CurrentEvent, command);
+                CiteRunningCall(server, command);
             }
 
             Rules.SameCommands.Check(
@@ -183,10 +203,19 @@ internal sealed class CommittedLog
     /// <summary>Checks that a snapshot ends with an applied entry.</summary>
     public void CheckSnapshotEnd(RaftServer server, int index, int term)
     {
+        bool isApplied = index >= 1 && index <= Count;
+        if (!isApplied)
+            server.Node.Cite(server.SnapshotEvent);
         Rules.Snapshots.Check(
-            index >= 1 && index <= Count,
+            isApplied,
             $"{server} applied a snapshot up to index {index}, but the last index that any server has applied is {Count}");
         var entry = this[index];
+        if (term != entry.Term)
+        {
+            entry.Cite(withCommand: false);
+            CiteRunningCall(server, command: null);
+        }
+
         Rules.Snapshots.Check(
             term == entry.Term,
             $"{server} applied a snapshot up to index {index} with term {term}, but {entry.By} applied that index with term {entry.Term}");
@@ -208,13 +237,30 @@ internal sealed class CommittedLog
             _histories.ContainsKey(command),
             $"{server} applied {Commands.Show(command)} at index {index} (term {term}), which no client proposed, perhaps an entry that Raft itself added");
         var history = _histories[command];
-        Rules.OnlyProposed.Check(
-            history.AppliedAt.Count < history.Proposals,
-            $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", history.AppliedAt)}, and by {server} at index {index}");
-        Rules.OnlyProposed.Check(
-            !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
-            $"index {index} of term {term} was promised to {Commands.ShowDifference(promised!, command)}, but {server} applied {Commands.ShowDifference(command, promised!)} there");
+        if (history.AppliedAt.Count >= history.Proposals)
+        {
+            var last = this[history.AppliedAt[^1]];
+            last.Cite(withCommand: false);
+            CiteRunningCall(server, command);
+            throw Rules.OnlyProposed.Broken(
+                $"{Commands.Show(command)} was applied more often than it was proposed: by {last.By} at index {history.AppliedAt[^1]}, and by {server} at index {index}");
+        }
+
+        if (_promised.TryGetValue((index, term), out var promised) && !string.Equals(promised, command, StringComparison.Ordinal))
+        {
+            CiteRunningCall(server, command);
+            throw Rules.OnlyProposed.Broken(
+                $"{ShowPromise(new(index, term))} promised index {index} of term {term} to {Commands.ShowDifference(promised, command)}, but {server} applied {Commands.ShowDifference(command, promised)} there");
+        }
+
         CheckPosition(server, command, index, term);
+    }
+
+    // Makes the failure report show what a server is passing to its service, and the snapshot that the service has got just before, if any.
+    private static void CiteRunningCall(RaftServer server, string? command)
+    {
+        server.Node.Cite(server.Node.CurrentEvent, command);
+        server.Node.Cite(server.SnapshotEvent);
     }
 
     // A command may be applied before the result of its proposal is known. So each new result checks the command's positions again.
@@ -232,7 +278,7 @@ internal sealed class CommittedLog
             return;
         if (history.Promises is not [.., var last])
             throw Rules.OnlyProposed.Broken($"{server} applied {Commands.Show(command)} at index {index} (term {term}), but each proposal of that command was refused with null");
-        throw Rules.OnlyProposed.Broken($"Propose promised index {last.Index} of term {last.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term})");
+        throw Rules.OnlyProposed.Broken($"{ShowPromise(last)} promised index {last.Index} of term {last.Term} to {Commands.Show(command)}, but {server} applied it at index {index} (term {term})");
     }
 
     /// <summary>The entry that was applied first at an index.</summary>
@@ -249,8 +295,16 @@ internal sealed class CommittedLog
         // The number of the trace event in which the entry was first applied.
         private int Event { get; } = By.Node.CurrentEvent;
 
-        /// <summary>Lets the report of a failure show how the entry was applied, and what became of its command.</summary>
-        public void Cite() => By.Node.Cite(Event, Command);
+        private int SnapshotEvent { get; } = By.SnapshotEvent;
+
+        /// <summary>Lets the report of a failure show how the entry was applied, and the snapshot that it directly followed, if
+        /// any.</summary>
+        /// <param name="withCommand">Whether the report also shows what became of the entry's command.</param>
+        public void Cite(bool withCommand = true)
+        {
+            By.Node.Cite(Event, withCommand ? Command : null);
+            By.Node.Cite(SnapshotEvent);
+        }
     }
 
     /// <summary>What became of all proposals of one command. Equal commands can't be told apart, so their proposals are counted.</summary>

@@ -42,7 +42,8 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
     public void PassToRaft(RaftServer server, IRaft raft, int index, ReadOnlyMemory<byte> snapshot)
     {
         var sizeBefore = server.Node.PersistedSize;
-        raft.Snapshot(index, snapshot);
+        using (server.Node.ShowSnapshot(index, snapshot))
+            raft.Snapshot(index, snapshot);
         HasShortenedLog |= server.Node.PersistedSize < sizeBefore;
     }
 
@@ -53,8 +54,11 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
         var (index, term, snapshot) = message;
         // Both checks fail the trial. The first demands that some server has applied this index, with this term.
         committedLog.CheckSnapshotEnd(server, index, term);
+        bool wasMade = WasMade(index, snapshot);
+        if (!wasMade)
+            server.Node.Cite(server.SnapshotEvent);
         Rules.Snapshots.Check(
-            WasMade(index, snapshot),
+            wasMade,
             $"{server} applied a snapshot up to index {index}, but no service has made these {snapshot.Length} bytes at that index");
         // Both are indexes that this server's service has applied. HighestApplied survives restarts, whereas LastApplied begins again at 0.
         if (index > server.HighestApplied)

@@ -11,13 +11,14 @@ internal sealed class AppliedHost(IRaftHost host, Server server) : IRaftHost
 {
     public void Apply(ApplyMessage message)
     {
-        server.Node.ShowApplying<IStateMachine>(message.Index);
+        server.Node.ShowApplying<IStateMachine>(message.Index, message.Term);
         host.Apply(message);
         server.AppliedIndex = message.Index;
     }
 
     public void ApplySnapshot(SnapshotMessage message)
     {
+        server.SnapshotEvent = server.Node.ShowRestoring(message.LastIncludedIndex, message.Snapshot);
         server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);
         host.ApplySnapshot(message);
         server.AppliedIndex = message.LastIncludedIndex;

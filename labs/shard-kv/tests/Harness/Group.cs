@@ -106,7 +106,7 @@ public sealed class Group : Cluster<Server>
         {
             // Committed commands flow from Raft through the guard and AppliedHost to the service. The guard defers them while Propose is
             // running, and AppliedHost records their index for AppliedIndex.
-            var guard = new ProposeGuard(node);
+            var guard = new ProposeGuard(node, handle);
             var host = guard.ForRaft(new AppliedHost(service, server));
             server.Raft = _modelLog is not null ? new ModelRaft(_modelLog, node, host) : Subject.Create<IRaft>(node, host);
             // The service's calls to Raft pass through the guard too. With offersReads, it still sees Raft's optional IRaftReads.

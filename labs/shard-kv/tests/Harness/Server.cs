@@ -24,4 +24,7 @@ public sealed class Server : NodeHandle
 
     /// <summary>The log index of the last command or snapshot that the server has applied.</summary>
     internal int AppliedIndex { get; set; }
+
+    /// <summary>The trace event in which the server last got a snapshot, for a failed check to cite; 0 if there is none.</summary>
+    internal int SnapshotEvent { get; set; }
 }

@@ -6,25 +6,37 @@ namespace Labs.ShardKvLab.Tests;
 /// fails, as after a wrong answer, the report begins with it.</remarks>
 internal sealed class OwnerWatch(IReadOnlyList<Group> groups)
 {
-    // For each group, the shards served by the server that has applied most of the group's log, and that server's log index. Lagging
+    // For each group, the server that has applied most of the group's log, with its log index and the shards that it served there. Lagging
     // servers are ignored, because they may still list a shard that their group has given away.
-    private readonly Dictionary<Group, (int Index, IReadOnlyList<int> Shards)> _served = [];
+    private readonly Dictionary<Group, (Server By, int Index, IReadOnlyList<int> Shards)> _served = [];
+
+    // Only a traced run fills this.
+    private ServingTimes Times => field ??= new ServingTimes();
 
     /// <summary>Updates the record of a node's group after the node's code has run, and compares it with the other groups.</summary>
     public void Check(SimulatedNode node)
     {
         var group = groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));
-        if (group?.Servers[node.Id] is not { } server || server.AppliedIndex <= _served.GetValueOrDefault(group).Index)
+        if (group?.Servers[node.Id] is not { } server)
             return;
+        bool isAhead = server.AppliedIndex > _served.GetValueOrDefault(group).Index;
+        bool isTraced = node.CurrentEvent != 0;
         // Inspect returns null if the server is down, or doesn't implement the probe.
-        if (node.Inspect<IShardProbe, IReadOnlyList<int>>(probe => probe.ServedShards) is not { } served)
+        if (!(isAhead || isTraced) || node.Inspect<IShardProbe, IReadOnlyList<int>>(probe => probe.ServedShards) is not { } served)
+            return;
+        if (isTraced)
+            Times.Update(server, served);
+        if (!isAhead)
             return;
 
-        _served[group] = (server.AppliedIndex, served);
-        foreach (var (other, (_, shards)) in _served.Where(entry => entry.Key != group))
+        _served[group] = (server, server.AppliedIndex, served);
+        foreach (var (other, (rival, _, shards)) in _served.Where(entry => entry.Key != group))
         {
-            int[] common = [.. served.Intersect(shards)];
-            Rules.OneOwner.Check(common.Length == 0, $"{group} and {other} both serve shard {common.FirstOrDefault()}");
+            if (served.Intersect(shards).ToArray() is not [int shard, ..])
+                continue;
+            Times.Show(rival, shard);
+            Times.Show(server, shard);
+            throw Rules.OneOwner.Broken($"{group} and {other} both serve shard {shard}, on {server.Node.Address} and {rival.Node.Address}");
         }
     }
 }
