@@ -55,7 +55,11 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         if (step.DeliveredTo is null || index.Find(step.Event) is not { } happened)
             return null;
         var stepIndexes = _stepIndexes[(step.Node, step.At)].Where(other => CallOf(fields.Steps[other]) == CallOf(step));
-        return new InputTurn(step.Node, step.At, step.IsOfEvent ? happened : null, happened, [.. stepIndexes]) { Delivery = step };
+        return new InputTurn(step.Node, step.At, step.IsOfEvent ? happened : null, happened, [.. stepIndexes])
+        {
+            Delivery = step,
+            BorrowsEvent = !step.IsOfEvent,
+        };
 
         static (string?, int, int) CallOf(FieldStep step) => (step.DeliveredTo, step.Applied, step.Incarnation);
     }
