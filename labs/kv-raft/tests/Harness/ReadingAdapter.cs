@@ -25,11 +25,7 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
     {
         base.Start(service, create);
         if (Raft is not IRaftReads reads)
-        {
-            var missing = new Violation("Raft.ReadIndexAsync: part D needs part E of the lab raft, which is not written yet");
-            throw new FailureException(FailureKind.Exception, missing with { Topic = ViolationTopic.MissingMethod, MissingLab = "raft" });
-        }
-
+            throw Subject.Unwritten<IRaftReads>("Raft.ReadIndexAsync: part D needs part E of the lab raft, which is not written yet");
         if (usesLeases)
             reads.UseLeases();
         return this;

@@ -18,7 +18,7 @@ public sealed class TypedRemarkTests
     [
         "resent = true;", "for (int i = 0; i < n; i++) { Get(key); }", "\t", "    ", " ", "Style | 3", "a,b,c", "\"", "\"Neat\"", "\";\"",
         "\",\"", "Don't call Get(key)", "# Title", "- item", "1. first", "> quote", "**bold** _x_ `code` ```", "[link](https://a.example)",
-        "<script>alert(1)</script>", "</blockquote>", "&amp; &#64;", @"C:\new\*", "@ben", "=SUM(A1)", "##[error]", "sep=;", "_x000D_",
+        "<script>alert(1)</script>", "</blockquote>", "&amp; &#64;", @"a\n\*", "@ben", "=SUM(A1)", "##[error]", "sep=;", "_x000D_",
         "می\u200cخواهم", "\u200fسلام", "👩\u200d💻", "❤\ufe0f", "🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f",
         "Grüße", "很好", "\uf0b7", "\ufffd", Escape, Reversal,
     ];
