@@ -23,7 +23,7 @@ public sealed class PrintedNameTests
         course.Decide($"stray,{first}");
         course.Folder.Write("out/adjustments.csv", $"student,set,reason,remark\n{first},,,A neat clerk.\n{second},excused,Ill,");
 
-        course.Run();
+        course.Run("--only", first);
 
         Assert.That(SampleGradebook.Column(course.Folder.Read("out/gradebook.csv"), "state"), Is.EqualTo(["graded", "excused"]));
         Assert.That(course.Folder.Read("out/stray/report.txt"), Does.Contain("A neat clerk."));
