@@ -74,8 +74,8 @@ public sealed class Subject
 
     /// <summary>Returns the exception that a suite throws on a server's node if the submission lacks an optional contract.</summary>
     /// <remarks>Reports then say that code is not written yet, and name the earlier lab if the contract is that lab's.</remarks>
-    public static NotImplementedException Unwritten<TContract>(string message) =>
-        new(message) { Source = typeof(TContract).Assembly.GetName().Name };
+    public static Exception Unwritten<TContract>(string message) =>
+        new NotImplementedException(message) { Source = typeof(TContract).Assembly.GetName().Name };
 
     /// <summary>Weaves a submission in advance, so that the processes that load it don't each have to.</summary>
     /// <param name="references">The paths of the assemblies that the submission references, except those of the runtime.</param>
