@@ -62,6 +62,7 @@ public sealed class TermTruthTests
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 15, 1 })]
+    [TestCase(207404064, Description = "Only a squashed branch and old commits have points, and the search before a 0 tries neither.")]
     public void One_more_late_day_costs_nothing(int seed)
     {
         using var run = new TermRun(new TermGenerator(seed).Draw(WithVersions) with { LateDays = 0 });

@@ -102,7 +102,10 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     {
         if (term.Platform != "git" || Steps.Length == 0) return Steps.Select(step => step.Work);
 
-        var ends = Steps.Where((_, index) => !Steps.Any(later => later.Parents.Contains(index)));
+        // A squashed branch has an end too, but it counts as merged, because a later commit of the history has the same sources.
+        var history = EdgesBelow(Steps[^1]).Select(edge => edge.Child).ToList();
+        var ends = Steps.Where((_, index) => !Steps.Any(later => later.Parents.Contains(index)))
+            .Where(end => !history.Exists(merged => merged.Work == end.Work && merged.At > end.At));
         var earlier = EdgesBelow(Steps[^1]).Select(edge => edge.Parent.Work).Except([Steps[^1].Work, Work.Skeleton])
             .Where(work => PointsLeft(Max, TimeOf(work), lateDays: 0) > 0).OrderByDescending(TimeOf);
         var competing = Versions("best");
